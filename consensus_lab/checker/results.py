@@ -11,8 +11,7 @@ from dataclasses import dataclass, replace
 from typing import Any, Literal
 
 from consensus_lab.model.errors import REPLAY_HINT
-from consensus_lab.model.events import Crash
-from consensus_lab.model.node import Node
+from consensus_lab.model.node import handles_timeouts
 from consensus_lab.model.properties.definitions import Assertion, Property
 from consensus_lab.model.rich_display import RichDisplayMixin
 from consensus_lab.model.run import Run
@@ -63,6 +62,11 @@ class Result:
         if not run.events and not all(local.snapshot.started for local in run.last.local_states):
             reason += " before every node has started (if start calls choose, it is a step of its own)"
         return cls(prop.name, "violated", run.system, reason, replay)
+
+    @classmethod
+    def from_witness(cls, prop: Property, run: Run) -> Result:
+        """Report that `run` satisfies the `sometimes` property `prop`."""
+        return cls(prop.name, "holds", run.system, f"reachable in {format_count(len(run), 'step')}", run)
 
     @classmethod
     def from_obstacle(cls, prop: Property, system: System, obstacle: str = "") -> Result:
@@ -248,7 +252,7 @@ def build_interrupt(result: Any) -> KeyboardInterrupt:
 def describe_scope(system: System, bound: str = "") -> str:
     """Describe a system's nodes, network and fault budgets, followed by a search's bound."""
     nouns = {"crashes": "crash", "restarts": "restart", "timeouts": "timeout", "losses": "loss"}
-    has_timeout_handler = any(cls.timeout is not Node.timeout for cls in system.classes)
+    has_timeout_handler = any(map(handles_timeouts, system.classes))
     parts = [str(system)]
     if system.budgets.crashes == 0:
         parts.append("no crashes")
@@ -262,15 +266,3 @@ def describe_scope(system: System, bound: str = "") -> str:
     if bound:
         parts.append(bound)
     return ", ".join(parts)
-
-
-def describe_missing_crash(start: Run) -> str:
-    """Say which allowed fault can't happen in any run that extends `start` because no node crashes, or return ""."""
-    system = start.system
-    if system.budgets.crashes != 0 or any(isinstance(event, Crash) for event in start.events):
-        return ""
-    if system.budgets.restarts != 0:
-        return "no node can restart, because none can crash (crashes=0); raise crashes"
-    if not system.atomic_broadcast:
-        return "no broadcast can be cut short, because no node can crash (crashes=0); raise crashes"
-    return ""

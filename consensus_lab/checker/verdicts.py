@@ -12,13 +12,14 @@ from itertools import product
 from math import inf
 from typing import Any
 
-from consensus_lab.checker.exhaustive.conclusions import describe_unused_handlers, list_called_handlers
+from consensus_lab.checker.exhaustive.conclusions import list_called_handlers
 from consensus_lab.checker.exhaustive.constraint import Constraint
 from consensus_lab.checker.exhaustive.model_checker import Memos, ModelChecker
 from consensus_lab.checker.fuzzing.fuzz import search_randomly
 from consensus_lab.checker.results import Report, Result, build_interrupt
 from consensus_lab.checker.search.deadline import Deadline
 from consensus_lab.checker.search.limits import MAX_COUNT, MAX_SECONDS, validate_limits
+from consensus_lab.checker.vacuity import Handler, describe_unused_handlers
 from consensus_lab.model.errors import ProtocolError, hide_library_frames
 from consensus_lab.model.node import Node, handles_proposals
 from consensus_lab.model.properties.definitions import (
@@ -155,7 +156,7 @@ class _Checks:
         self._properties = (*required, *self._optional)
         self._results: list[Result] = []
         self._unfinished: list[System] = []
-        self._called_handlers: set[object] = set()
+        self._called_handlers: set[Handler] = set()
         self._finished_count = 0
         self._state_count = 0
         self._schedule_count = 0

@@ -249,7 +249,7 @@ class Node:
         if not (isinstance(after, (int, float)) and 0 < after <= MAX_TIMER_DELAY):  # pyright: ignore[reportUnnecessaryIsInstance]
             limit = f"{MAX_TIMER_DELAY:g}"
             raise ValueError(f"set_timer({name!r}): 'after' must be above 0 and at most {limit}, got {after!r}")
-        if type(self).timeout is Node.timeout:
+        if not handles_timeouts(type(self)):
             raise ProtocolError(f"set_timer({name!r}) requires a timeout handler; define timeout(self, name)")
         if timer not in effects.timers:
             names = [thaw(snapshot) for snapshot in (*effects.timers, timer)]
@@ -302,6 +302,11 @@ def _is_hashable_value(value: Value) -> bool:
 def is_protocol(cls: object) -> TypeGuard[type[Node]]:
     """Return whether a value is a subclass of Node."""
     return isinstance(cls, type) and issubclass(cls, Node)
+
+
+def handles_timeouts(cls: type[Node]) -> bool:
+    """Return whether a class defines `timeout`, without which it can't set a timer."""
+    return cls.timeout is not Node.timeout
 
 
 def handles_proposals(cls: type[Node]) -> bool:

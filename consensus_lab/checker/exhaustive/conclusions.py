@@ -1,21 +1,18 @@
 """Turn the `Evidence` of a search into a `Report` that claims no more than was established, and says why not more.
 
 A counterexample speaks for itself. A property without one holds only if no *obstacle* may have hidden one: the search
-stopped early, its bound was too tight, timers never fired, a permitted fault couldn't happen, or the property's premise
-never came up. Most functions here test for one obstacle, and return a sentence of advice, or "" if it is absent.
+stopped early, its bound was too tight, a run used up its timeouts, or the property was never put to the test (see
+`vacuity`). Most functions here test for one obstacle, and return a sentence of advice, or "" if it is absent.
 """
-
-from collections.abc import Collection
 
 from consensus_lab.checker.exhaustive.evidence import Evidence
 from consensus_lab.checker.exhaustive.growth import find_growing_field, has_growing_channels
-from consensus_lab.checker.exhaustive.liveness import describe_blocked_timers
-from consensus_lab.checker.results import Report, Result, describe_missing_crash
+from consensus_lab.checker.exhaustive.liveness import describe_blocked_timers, has_timers
+from consensus_lab.checker.results import Report, Result
 from consensus_lab.checker.search.deadline import OutOfTime
+from consensus_lab.checker.vacuity import Handler, describe_unused_handlers, explain_vacuity
 from consensus_lab.model.engine.transitions import SITES, StateSpace
-from consensus_lab.model.node import HANDLERS, Node
 from consensus_lab.model.properties.definitions import Property
-from consensus_lab.model.system import System
 from consensus_lab.model.values.text import format_count
 
 GROWING_CHANNELS = "search incomplete: the channels can grow forever; limit them, for example with capacity=2"
@@ -32,8 +29,7 @@ def build_report(evidence: Evidence) -> Report:
     """Build a report with one result for each property, and set ``evidence.is_complete``."""
     evidence.is_complete = evidence.is_covered
     results = [_build_result(evidence, prop) for prop in evidence.properties]
-    obstacle = _explain_tight_bound(evidence) or describe_missing_crash(evidence.start)
-    if obstacle and evidence.is_covered:
+    if obstacle := _explain_tight_bound(evidence):
         for index, result in enumerate(results):
             if not result.run:
                 results[index] = Result(result.name, "inconclusive", evidence.system, obstacle)
@@ -49,9 +45,9 @@ def _build_result(evidence: Evidence, prop: Property) -> Result:
         # A run is truthy even if it is empty, so this tests whether there is a counterexample or a witness.
         if result.run:
             return result
-        if prop.sometimes and evidence.is_covered and not (evidence.ignores_timers or evidence.has_cut):
-            return Result(prop.name, "violated", evidence.system, "never happens in any schedule")
         obstacle = _explain_inconclusive(evidence, prop, result.reason)
+        if prop.sometimes and not obstacle:
+            return Result(prop.name, "violated", evidence.system, "never happens in any schedule")
     except OutOfTime:
         evidence.is_complete = False
         obstacle = STOP_REASONS["time"]
@@ -61,18 +57,18 @@ def _build_result(evidence: Evidence, prop: Property) -> Result:
 
 
 def _explain_inconclusive(evidence: Evidence, prop: Property, known_obstacle: str) -> str:
-    """Return why a property without a counterexample may still not hold, or "" if it does hold."""
+    """Return what may have hidden a counterexample, or the witness of a `sometimes`, or "" if nothing did."""
     if not evidence.is_covered:
         reason = evidence.stop_reason
         growth = _describe_growth(evidence) if reason in (None, "time") else ""
         return growth or STOP_REASONS[reason]
     if prop.sometimes and evidence.has_cut:
         return "never happens within the bound; loosen it"
-    if evidence.ignores_timers or evidence.find_blocked_run(prop):
-        return describe_blocked_timers(evidence.system)
-    if known_obstacle:
-        return known_obstacle
-    return "" if evidence.is_exercised(prop) else prop.vacuous_reason
+    # A complete search puts a `sometimes` to the test even if it never happens.
+    is_exercised = prop.sometimes or evidence.is_exercised(prop)
+    if vacuity := explain_vacuity(prop, evidence.start, has_timers(evidence.search), is_exercised):
+        return vacuity
+    return describe_blocked_timers(evidence.system) if evidence.find_blocked_run(prop) else known_obstacle
 
 
 def _describe_coverage(evidence: Evidence) -> str:
@@ -116,12 +112,9 @@ def _explain_tight_bound(evidence: Evidence) -> str:
     return ""
 
 
-def list_called_handlers(space: StateSpace) -> set[object]:
-    """Return the handlers that run in some configuration of a fully explored `space`.
-
-    They are returned as function objects, so a handler that several classes inherit counts as called for all of them.
-    """
-    called: set[tuple[int, str]] = set()  # a node, and the name of one of its handlers
+def list_called_handlers(space: StateSpace) -> set[Handler]:
+    """Return the handlers that run in some configuration of a fully explored `space`."""
+    called: set[Handler] = set()
     for (local, inbox), site in space.sites.items():  # the key includes any messages that the site has discarded
         for moves in site.moves.values():
             for move in moves:
@@ -130,19 +123,7 @@ def list_called_handlers(space: StateSpace) -> set[object]:
         # A discarded message has no move, but `receive` did run to find out that it is ignored.
         if local.up and any(packet.sender != local.node for packet in inbox):
             called.add((local.node, "receive"))
-    return {getattr(space.system.classes[node], name) for node, name in called}
-
-
-def describe_unused_handlers(system: System, called: Collection[object]) -> tuple[str, ...]:
-    """Return a note that lists the handlers that are not among those `called`, if there are any."""
-    unused = []
-    for cls in dict.fromkeys(system.classes):
-        for name in HANDLERS:
-            handler = getattr(cls, name)
-            # A handler that is the same function as `Node`'s is the default, which the protocol didn't write.
-            if name != "start" and handler != getattr(Node, name) and handler not in called:
-                unused.append(f"{cls.__name__}.{name}")
-    return (f"Handlers that never ran: {', '.join(unused)}",) if unused else ()
+    return called
 
 
 def _describe_growth(evidence: Evidence) -> str:

@@ -30,7 +30,6 @@ from consensus_lab.model.properties.definitions import Assertion, Property, add_
 from consensus_lab.model.properties.temporal import LeadsTo
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.model.values.text import format_count
 
 # Why a search stopped. "violation": a handler failed, or `stop_on_violation` applied. "settled": searching further
 # could change no result; see `Evidence.is_settled`. None: it finished, or reached `max_states`.
@@ -136,11 +135,6 @@ class Evidence:
         """The number of events up to which every schedule has been checked."""
         return 0 if self.is_covered else self.search.get_depth(self.search.queue[self.covered])
 
-    @property
-    def ignores_timers(self) -> bool:
-        """Whether the protocol sets timers that can't fire because no timeout budget was chosen."""
-        return self.system.has_default_timeouts and has_timers(self.search)
-
     def list_violated(self) -> set[str]:
         """Return the names of the properties that are known to be violated, without looking for cycles."""
         stuck = {name for name, endings in self.monitor.stuck.items() if endings}
@@ -173,7 +167,7 @@ class Evidence:
             return Result.from_obstacle(prop, self.system)
         run = self.run_to(*self.monitor.found[prop.name])
         if prop.sometimes:
-            return Result(prop.name, "holds", self.system, f"reachable in {format_count(len(run), 'step')}", run)
+            return Result.from_witness(prop, run)
         return Result.from_counterexample(prop, run)
 
     def run_to(self, vector: Vector, *later: Vector) -> Run:

@@ -27,6 +27,7 @@ from consensus_lab.checker.search.bfs import Search
 from consensus_lab.checker.search.deadline import Deadline
 from consensus_lab.checker.search.predicates import Predicate, get_view
 from consensus_lab.checker.search.quiescence import drain, list_losses
+from consensus_lab.checker.vacuity import NO_TIMEOUTS
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.engine.transitions import SITES, Vector, get_space
 from consensus_lab.model.events import Deliver, Event
@@ -220,7 +221,7 @@ def describe_blocked_timers(system: System) -> str:
     """Explain that the timeout budget made a check inconclusive."""
     if budget := system.budgets.timeouts:  # timers can fire too early, so any finite budget may run out
         return f"a run used up its timeouts (timeouts={budget}); set timeouts=None"
-    return "timers never fired (timeouts=0); raise timeouts"
+    return NO_TIMEOUTS
 
 
 def has_fewer_messages(first: Vector, second: Vector) -> bool:

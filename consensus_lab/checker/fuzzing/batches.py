@@ -7,23 +7,33 @@ read in order, which makes the first counterexample the same with any number of 
 from __future__ import annotations
 
 import random
-from collections.abc import Generator, Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import partial
+from math import inf
 from typing import NamedTuple
 
-from consensus_lab.checker.fuzzing.schedulers import MAX_EVENTS, LeaderScheduler, RandomScheduler
+from consensus_lab.checker.fuzzing.schedulers import CalmScheduler, LeaderScheduler, RandomScheduler
 from consensus_lab.checker.fuzzing.shrinking import is_state_property
+from consensus_lab.checker.linearizability.history import list_waiting_clients
 from consensus_lab.checker.search.deadline import Deadline
 from consensus_lab.checker.search.predicates import Predicate, create_test
 from consensus_lab.checker.search.quiescence import stall
-from consensus_lab.model.events import Deliver, Event, Timeout
-from consensus_lab.model.node import handles_proposals
+from consensus_lab.checker.vacuity import Handler
+from consensus_lab.model.events import Event, Propose
 from consensus_lab.model.properties.definitions import Property, evaluate
+from consensus_lab.model.properties.fairness import omit_delivered
+from consensus_lab.model.properties.temporal import LeadsTo
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 
 BATCH_SIZE = 25  # schedules per executor task
 LEADER_INTERVAL = 3  # every third schedule comes from a LeaderScheduler
+LONG_INTERVAL = 10  # every tenth schedule is *long*: a CalmScheduler continues it
+DEFAULT_MAX_EVENTS = 2_000  # per schedule
+PATIENCE = 3  # timeouts; see `CalmScheduler`
+PATIENT_INTERVAL = 200  # one schedule in this many has unlimited patience, which is costly if timers never stop
+FIRST_PATIENT = 90
 
 
 @dataclass(frozen=True)
@@ -33,9 +43,15 @@ class Batch:
     system: System
     properties: Sequence[Property]
     seed: int | str
-    numbers: range
-    max_events: int = MAX_EVENTS  # per schedule
+    numbers: range = range(0)
+    max_events: int | None = None  # per schedule, if the caller chose a limit
+    has_long_schedules: bool = False
     uses_leaders: bool = True  # whether to use `LeaderScheduler`, which rarely produces short counterexamples
+
+    @property
+    def length_limit(self) -> int:
+        """The most events that a schedule may have."""
+        return DEFAULT_MAX_EVENTS if self.max_events is None else self.max_events
 
 
 class Counterexample(NamedTuple):
@@ -51,15 +67,25 @@ class Coverage:
 
     schedules: int = 0
     events: int = 0
+    cut_off: int = 0  # the number of schedules that could have continued
     has_timers: bool = False  # whether any node armed a timer
-    exercised: frozenset[str] = frozenset()  # the properties that were put to the test; see `_list_exercised`
+    has_finished: bool = False  # whether a schedule ended with every proposal made and every operation answered
+    has_overrun: bool = False  # whether even a long schedule was cut off with an operation pending
+    handlers: frozenset[Handler] = frozenset()  # those that were called
+    exercised: frozenset[str] = frozenset()  # the properties whose premise occurred
+    tested: Mapping[str, int] = field(default_factory=dict)  # the first schedule that could judge each of those
 
     def __add__(self, other: Coverage) -> Coverage:
         return Coverage(
             schedules=self.schedules + other.schedules,
             events=self.events + other.events,
+            cut_off=self.cut_off + other.cut_off,
             has_timers=self.has_timers or other.has_timers,
+            has_finished=self.has_finished or other.has_finished,
+            has_overrun=self.has_overrun or other.has_overrun,
+            handlers=self.handlers | other.handlers,
             exercised=self.exercised | other.exercised,
+            tested={**other.tested, **self.tested},
         )
 
 
@@ -79,21 +105,24 @@ def split_into_batches(schedules: int | None) -> Iterator[range]:
         first += size
 
 
-def run_serially(
-    system: System, properties: Sequence[Property], seed: int, ranges: Iterable[range], deadline: Deadline
-) -> Generator[BatchResult]:
-    """Check a batch for each range of schedule numbers, one after another, until the deadline."""
+def run_serially(batch: Batch, ranges: Iterable[range], deadline: Deadline) -> Generator[BatchResult]:
+    """Check `batch` with each range of schedule numbers, one after another, until the deadline."""
     for numbers in ranges:
         if deadline.remaining == 0:
             return
-        yield check_batch(Batch(system, properties, seed, numbers), deadline)
+        yield check_batch(replace(batch, numbers=numbers), deadline)
 
 
 def check_batch(batch: Batch, deadline: Deadline | None = None) -> BatchResult:
     """Generate and check the schedules of a batch, stopping at the first violation or at the deadline."""
+    deadline = deadline or Deadline()
+    premises = []
     state_tests = []
     run_properties = []
     for prop in batch.properties:
+        premises.append(Predicate(prop, partial(evaluate, prop, prop.is_exercised), batch.system, Deadline()))
+        if prop.sometimes:
+            continue
         if is_state_property(prop, batch.system):
             state_tests.append(create_test(prop, batch.system, Deadline()))
         else:
@@ -102,56 +131,88 @@ def check_batch(batch: Batch, deadline: Deadline | None = None) -> BatchResult:
     found = None
     coverage = Coverage()
     for number in batch.numbers:
-        scheduler = _create_scheduler(batch, number)
-        found = _check_each_step(scheduler, state_tests) or _check_whole_run(scheduler, run_properties)
-        unexercised = [prop for prop in batch.properties if prop.name not in coverage.exercised]
-        has_timers = coverage.has_timers or _has_timers(scheduler)
-        coverage += Coverage(1, len(scheduler.events), has_timers, _list_exercised(scheduler, unexercised))
-        if found is not None or (deadline is not None and deadline.remaining == 0):
+        scheduler, found = _check_schedule(batch, number, state_tests, run_properties, deadline)
+        untested = [] if found else [premise for premise in premises if premise.prop.name not in coverage.tested]
+        coverage += _measure_coverage(scheduler, number, untested)
+        if found is not None or deadline.remaining == 0:
             break
     return BatchResult(found, coverage)
 
 
-def _has_timers(scheduler: RandomScheduler) -> bool:
-    """Return whether a timer is armed at any point of a schedule."""
-    _, initial = scheduler.trace[0]
-    states = [*initial.local_states, *(reaction.local for reaction, _ in scheduler.trace if reaction)]
-    return any(local.snapshot.timers for local in states)
+def find_witness(batch: Batch, number: int, prop: Property) -> Run:
+    """Generate a schedule again, up to the step at which it satisfies a `sometimes` property."""
+    scheduler, _ = _check_schedule(batch, number, [create_test(prop, batch.system, Deadline())], [], Deadline())
+    return scheduler.run
 
 
-def _list_exercised(scheduler: RandomScheduler, properties: Sequence[Property]) -> frozenset[str]:
-    """Return the names of the properties that a schedule puts to the test, if that depends on a proposal.
+def _check_schedule(
+    batch: Batch, number: int, state_tests: Sequence[Predicate], run_properties: Sequence[Property], deadline: Deadline
+) -> tuple[RandomScheduler, Counterexample | None]:
+    """Generate and check one schedule. The deadline can only stop a long one."""
+    scheduler = _create_scheduler(batch, number)
+    found = _check_each_step(scheduler, state_tests, Deadline()) or _check_whole_run(scheduler, run_properties)
+    if found is None and batch.has_long_schedules and number % LONG_INTERVAL == 0:
+        is_patient = batch.max_events is not None or number % PATIENT_INTERVAL == FIRST_PATIENT
+        scheduler = CalmScheduler(scheduler, batch.length_limit, inf if is_patient else PATIENCE)
+        found = _check_each_step(scheduler, state_tests, deadline) or _check_whole_run(scheduler, run_properties)
+    return scheduler, found
 
-    It can only if the nodes handle proposals and none is planned. Then the nodes must act of their own accord, and the
-    premise of the property must occur.
-    """
-    system = scheduler.system
-    if system.proposals or not any(map(handles_proposals, system.classes)):
-        return frozenset(prop.name for prop in properties)
-    if not any(isinstance(event, (Deliver, Timeout)) for event in scheduler.events):
-        return frozenset()
-    names = []
-    for prop in properties:
-        if any(evaluate(prop, prop.is_exercised, configuration) for _, configuration in scheduler.trace):
-            names.append(prop.name)
-    return frozenset(names)
+
+def _measure_coverage(scheduler: RandomScheduler, number: int, premises: Sequence[Predicate]) -> Coverage:
+    """Return what a finished schedule has tested. Each of the `premises` is a property's `is_exercised`."""
+    reactions = [reaction for reaction, _ in scheduler.trace if reaction]
+    configurations = [configuration for _, configuration in scheduler.trace]
+    states = [*configurations[0].local_states, *(reaction.local for reaction in reactions)]
+    exercised = []
+    tested = {}
+    for premise in premises:
+        step = next((step for step, c in enumerate(configurations) if premise(c.vector)), None)
+        if step is not None:
+            exercised.append(premise.prop.name)
+            if not premise.prop.eventual or _has_stopped_waiting(premise.prop, scheduler.run, step):
+                tested[premise.prop.name] = number
+    is_cut_off = scheduler.can_continue()
+    is_waiting = bool(list_waiting_clients(scheduler.last))
+    proposal_count = sum(isinstance(event, Propose) for event in scheduler.events)
+    return Coverage(
+        schedules=1,
+        events=len(scheduler.events),
+        cut_off=int(is_cut_off),
+        has_timers=any(local.snapshot.timers for local in states),
+        has_finished=not is_waiting and proposal_count == len(scheduler.system.proposals),
+        has_overrun=is_waiting and is_cut_off and isinstance(scheduler, CalmScheduler),
+        handlers=frozenset((reaction.local.node, name) for reaction in reactions for name in reaction.handlers),
+        exercised=frozenset(exercised),
+        tested=tested,
+    )
+
+
+def _has_stopped_waiting(prop: Property, run: Run, step: int) -> bool:
+    """Return whether a run shows how a wait that began at `step` ends. Otherwise it says nothing about `prop`."""
+    later = run.configurations[step:]
+    if isinstance(prop, LeadsTo):
+        return any(map(prop.has_response, later))
+    is_always_waiting = all(evaluate(prop, prop.is_waiting, configuration) for configuration in later)
+    return not is_always_waiting or omit_delivered(run).is_quiescent()
 
 
 def _create_scheduler(batch: Batch, number: int) -> RandomScheduler:
     rng = random.Random(f"{batch.seed}/{number}")  # reproducible across machines
     if batch.uses_leaders and number % LEADER_INTERVAL == 0:
-        return LeaderScheduler(batch.system, rng, batch.max_events)
-    return RandomScheduler(batch.system, rng, batch.max_events)
+        return LeaderScheduler(batch.system, rng, batch.length_limit)
+    return RandomScheduler(batch.system, rng, batch.length_limit)
 
 
-def _check_each_step(scheduler: RandomScheduler, tests: Sequence[Predicate]) -> Counterexample | None:
-    """Run the scheduler until it ends or a configuration violates a property."""
+def _check_each_step(
+    scheduler: RandomScheduler, tests: Sequence[Predicate], deadline: Deadline
+) -> Counterexample | None:
+    """Run the scheduler until it ends, time runs out or a configuration violates a property."""
     while True:
         for test in tests:
             # A test returns True if its property is violated.
             if test(scheduler.last.vector):
                 return Counterexample(test.prop.name, scheduler.events)
-        if not scheduler.step():
+        if deadline.remaining == 0 or not scheduler.step():
             return None
 
 
@@ -159,7 +220,7 @@ def _check_whole_run(scheduler: RandomScheduler, properties: Sequence[Property])
     """Check the properties that need the finished run, such as Termination."""
     if not properties:
         return None
-    run = Run(scheduler.system).derive(scheduler.trace)
+    run = scheduler.run
     if any(prop.eventual for prop in properties):
         # Lose the remaining messages if that ends the run, since an eventual property can't fail while they may arrive.
         run = stall(run)

@@ -10,22 +10,28 @@ process, and `shrinking` makes a counterexample shorter.
 
 from collections.abc import Iterable
 from contextlib import closing
-from dataclasses import dataclass, field
-from functools import partial
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, NamedTuple
 
-from consensus_lab.checker.fuzzing.batches import Batch, Coverage, check_batch, run_serially, split_into_batches
+from consensus_lab.checker.fuzzing.batches import (
+    Batch,
+    Coverage,
+    check_batch,
+    find_witness,
+    run_serially,
+    split_into_batches,
+)
 from consensus_lab.checker.fuzzing.shrinking import shrink
-from consensus_lab.checker.results import Report, ReportDisplayMixin, Result, build_interrupt, describe_missing_crash
+from consensus_lab.checker.results import Report, ReportDisplayMixin, Result, build_interrupt
 from consensus_lab.checker.search.deadline import Deadline
 from consensus_lab.checker.search.limits import GRACE_FACTOR, collect_less_garbage
+from consensus_lab.checker.vacuity import describe_unused_handlers, explain_vacuity
 from consensus_lab.model.errors import HandlerError, ProtocolError, as_tuple, hide_library_frames, require, require_seed
 from consensus_lab.model.events import Event
-from consensus_lab.model.node import Node, handles_proposals
 from consensus_lab.model.properties.definitions import CONSENSUS, Property, add_assertion, require_properties
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.model.values.text import format_count, join_words
+from consensus_lab.model.values.text import format_count
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor
@@ -40,7 +46,7 @@ class FuzzResult(ReportDisplayMixin):
     """The result of `fuzz`.
 
     It has no truth value, because finding no violation doesn't show that the properties hold. A test can be
-    ``assert fuzz(system).run is None``.
+    ``assert fuzz(system, schedules=1_000, seconds=600).run is None``.
 
     Attributes
     ----------
@@ -50,6 +56,8 @@ class FuzzResult(ReportDisplayMixin):
         The name of the property for which the run was found. `results` lists any others that it violates.
     schedules, events : int
         The number of schedules checked, including the counterexample, and their total number of events.
+    cut_off : int
+        How many of those schedules were stopped although they could have continued.
     seed : int
         The random seed.
     original_length : int or None
@@ -65,7 +73,8 @@ class FuzzResult(ReportDisplayMixin):
     limits : tuple of str
         Which of the arguments ``"seconds"`` and ``"schedules"`` ended a search that found nothing.
     results : Report
-        One result per property. Sampling proves nothing, so each is either violated or inconclusive.
+        One result per property. A `sometimes` holds if a schedule satisfies it. Sampling can't prove any other
+        property, so each is either violated or inconclusive.
     """
 
     run: Run | None
@@ -75,15 +84,12 @@ class FuzzResult(ReportDisplayMixin):
     seed: int
     original_length: int | None = None
     interrupted: bool = False
+    cut_off: int = field(default=0, kw_only=True)
     system: System = field(kw_only=True, compare=False, repr=False)
     properties: tuple[Property, ...] = field(kw_only=True, compare=False, repr=False)
     shrinking_timed_out: bool = field(default=False, kw_only=True, compare=False, repr=False)
     limits: tuple[str, ...] = field(default=(), kw_only=True, compare=False, repr=False)
-    missing_argument: str = field(default="", kw_only=True, compare=False, repr=False)  # `fuzz` raises it instead
-    results: Report = field(init=False, compare=False, repr=False)
-
-    def __post_init__(self) -> None:
-        object.__setattr__(self, "results", self._build_report())  # now, in case the code is edited later
+    results: Report = field(kw_only=True, compare=False, repr=False)
 
     def __bool__(self) -> bool:
         found = f"{self.property} is violated" if self.run else "no violation was found, which proves nothing"
@@ -95,43 +101,6 @@ class FuzzResult(ReportDisplayMixin):
     def __str__(self) -> str:
         return self.results.transcript()
 
-    def _build_report(self) -> Report:
-        results = {
-            prop.name: Result(prop.name, "inconclusive", self.system, self._explain_inconclusive(prop))
-            for prop in self.properties
-        }
-        coverage = f"{format_count(self.schedules, 'random schedule')} ({self.events:,} events, seed {self.seed})"
-        for prop in self.properties:
-            violation = prop.violation(self.run) if self.run else None  # the run may violate several
-            if self.run and violation:
-                run = self.run if prop.name == self.property else self.run.rewind(violation.step)
-                results[prop.name] = Result.from_counterexample(prop, run)
-        if self.interrupted:
-            coverage = f"interrupted after {coverage}"
-        notes = self._describe_unused_handlers()
-        if self.shrinking_timed_out:
-            notes += ("Shrinking ran out of time; raise seconds for a shorter counterexample",)
-        return Report(tuple(results.values()), self.system, coverage, notes)
-
-    def _describe_unused_handlers(self) -> tuple[str, ...]:
-        budgets = self.system.budgets
-        notes = []
-        if not self.system.proposals and any(map(handles_proposals, self.system.classes)):
-            notes.append("The propose handler never ran (no proposals)")
-        for handler, budget in ("timeout", budgets.timeouts), ("restart", budgets.restarts):
-            is_defined = any(getattr(cls, handler) is not getattr(Node, handler) for cls in self.system.classes)
-            if is_defined and budget == 0:
-                notes.append(f"The {handler} handler never ran ({handler}s=0)")
-        return tuple(notes)
-
-    def _explain_inconclusive(self, prop: Property) -> str:
-        if self.missing_argument:
-            return self.missing_argument
-        if not self.limits:
-            return "no violation found"
-        proof = "" if prop.needs_history else ", or use explore for a proof"
-        return f"no violation found; raise {' and '.join(self.limits)}{proof}"
-
 
 @hide_library_frames
 def fuzz(
@@ -141,6 +110,7 @@ def fuzz(
     seed: int = 0,
     properties: Property | Iterable[Property] = CONSENSUS,
     schedules: int | None = None,
+    max_events: int | None = None,
     executor: "Executor | None" = None,
 ) -> FuzzResult:
     """Search random schedules for a property violation.
@@ -154,9 +124,14 @@ def fuzz(
     seed : int
         The random seed. The same seed finds the same run with any number of workers.
     properties : iterable of Property
-        The properties to check. `sometimes` properties are rejected because a single run cannot violate them.
+        The properties to check. One schedule that satisfies a `sometimes` is enough.
     schedules : int, optional
-        The maximum number of schedules to check.
+        The maximum number of schedules to check. In a test, set this and allow ample `seconds`, so that the result
+        doesn't depend on the machine.
+    max_events : int, optional
+        Cut a schedule off after this many events. Most stop within 200 anyway, but every tenth goes on, with few
+        faults, to this limit. By default it is 2,000, and most of those stop sooner if only timers keep them going and
+        no client is waiting.
     executor : concurrent.futures.Executor, optional
         Checks schedules in up to 16 other processes, for example a process pool or Dask's ``Client.get_executor()``.
         Code from a notebook or script is copied to the workers, but they must have the same version of every module
@@ -170,72 +145,72 @@ def fuzz(
     Raises
     ------
     ProtocolError
-        If an argument is invalid or a handler violates a rule of the model. If no violation is found and an argument
-        that the test needs is missing: `proposals`, `timeouts` for a protocol that sets timers, `crashes` for restarts
-        or non-atomic broadcasts, or `properties` for nodes that don't decide. If a worker is lost, hasn't replied a
-        minute after the time limit, or doesn't get the same result as this process.
+        If an argument is invalid or a handler violates a rule of the model. If no violation is found, but no schedule
+        put one of the properties to the test: for example, no node decided, no timer could fire or a `sometimes` never
+        happened. Likewise if the schedules were cut off before the clients' operations had all returned, unless you
+        set `max_events`. If a worker is lost, hasn't replied a minute after the time limit, or doesn't get the same
+        result as this process.
     KeyboardInterrupt
         After Ctrl-C. The exception's ``result`` attribute holds the result so far.
 
     Examples
     --------
     >>> from consensus_lab.protocols import TieBreakVote
-    >>> found = fuzz(System(TieBreakVote, 3, {0: "red", 1: "blue"}, timeouts=2), schedules=100)
+    >>> found = fuzz(System(TieBreakVote, 3, {0: "red", 1: "blue"}, timeouts=2), schedules=100, seconds=600)
     >>> found.property, len(found.run)
     ('Agreement', 6)
     """
     properties = _validate_arguments(system, properties, seed, seconds, schedules)
     is_executor = executor is None or hasattr(executor, "submit")
     require(is_executor, "executor must be a concurrent.futures.Executor or None", executor)
-    result = search_randomly(system, properties, seconds=seconds, seed=seed, schedules=schedules, executor=executor)
-    if result.missing_argument:
-        raise ProtocolError(f"{system}: fuzz() found no violation, but {result.missing_argument}")
+    is_length = max_events is None or (type(max_events) is int and max_events > 0)
+    require(is_length, "max_events must be a positive integer or None", max_events)
+    batch = Batch(system, properties, seed, max_events=max_events, has_long_schedules=True)
+    result, coverage = _search_with_errors(batch, seconds, schedules, executor)
+    if result.run is None:
+        _require_tested(batch, coverage, result.limits, seconds)
+    return result
+
+
+def search_randomly(
+    system: System, properties: Iterable[Property], *, seconds: float, seed: int, schedules: int | None
+) -> FuzzResult:
+    """Look for a violation in short schedules, for a caller that draws no conclusion from finding none."""
+    result, _ = _search_with_errors(Batch(system, add_assertion(system, properties), seed), seconds, schedules)
     return result
 
 
 @collect_less_garbage()
-def search_randomly(
-    system: System,
-    properties: Iterable[Property],
-    *,
-    seconds: float,
-    seed: int,
-    schedules: int | None,
-    executor: "Executor | None" = None,
-) -> FuzzResult:
-    """Like `fuzz`, for valid arguments. If `system` lacks an argument, the result is inconclusive, as in `explore`."""
-    search = partial(_search, seconds=seconds, seed=seed, schedules=schedules, executor=executor)
+def _search_with_errors(
+    batch: Batch, seconds: float, schedules: int | None, executor: "Executor | None" = None
+) -> tuple[FuzzResult, Coverage]:
+    """Search, and if a handler fails, search again to report that as a violation of Assertion."""
     try:
+        with batch.system.memoize():
+            return _search(batch, seconds, schedules, executor)
+    except HandlerError:
+        system = batch.system.replace(halt_on_error=True)
+        batch = replace(batch, system=system, properties=add_assertion(system, batch.properties))
         with system.memoize():
-            return search(system, add_assertion(system, properties))
-    except HandlerError:  # repeat the search, this time reporting a failed handler as a violation of Assertion
-        system = system.replace(halt_on_error=True)
-        with system.memoize():
-            result = search(system, add_assertion(system, properties))
+            result, coverage = _search(batch, seconds, schedules, executor)
         if result.run:
-            return result
+            return result, coverage
         raise
 
 
 def _search(
-    system: System,
-    properties: tuple[Property, ...],
-    seconds: float,
-    seed: int,
-    schedules: int | None,
-    executor: "Executor | None",
-) -> FuzzResult:
+    batch: Batch, seconds: float, schedules: int | None, executor: "Executor | None"
+) -> tuple[FuzzResult, Coverage]:
     """Search until the first violation or limit. A failed handler raises, unless the system halts on errors."""
     deadline = Deadline(seconds)
     shrink_deadline = Deadline(max(MIN_SHRINK_SECONDS, GRACE_FACTOR * seconds))
     ranges = split_into_batches(schedules)
     if executor is None:
-        results = run_serially(system, properties, seed, ranges, deadline)
+        results = run_serially(batch, ranges, deadline)
     else:
         from consensus_lab.checker.fuzzing.workers import run_in_executor  # it imports cloudpickle
 
-        results = run_in_executor(system, properties, seed, ranges, deadline, executor)
-    create_result = partial(FuzzResult, seed=seed, system=system, properties=properties)
+        results = run_in_executor(batch, ranges, deadline, executor)
 
     coverage = Coverage()
     found = None
@@ -247,47 +222,100 @@ def _search(
                 if found is not None:
                     break
     except KeyboardInterrupt:
-        result = create_result(None, None, coverage.schedules, coverage.events, interrupted=True)
-        raise build_interrupt(result) from None
+        raise build_interrupt(_build_result(batch, coverage, is_interrupted=True)) from None
 
-    create_result = partial(create_result, schedules=coverage.schedules, events=coverage.events)
     if found is None:
         limits = []
         if deadline.remaining == 0:
             limits.append("seconds")
         if coverage.schedules == schedules:
             limits.append("schedules")
-        missing = _describe_missing_argument(system, properties, coverage)
-        return create_result(None, None, limits=tuple(limits), missing_argument=missing)
+        return _build_result(batch, coverage, tuple(limits)), coverage
 
-    prop = next(prop for prop in properties if prop.name == found.property_name)
-    shrunk = _minimize(system, found.schedule, prop, seed, shrink_deadline)
-    result = create_result(
-        Run(system, shrunk.schedule, properties=(prop,)),
-        prop.name,
-        original_length=len(found.schedule),
-        interrupted=shrunk.is_interrupted,
-        shrinking_timed_out=shrunk.has_timed_out,
-    )
+    prop = next(prop for prop in batch.properties if prop.name == found.property_name)
+    shrunk = _minimize(batch.system, found.schedule, prop, batch.seed, shrink_deadline)
+    result = _add_counterexample(_build_result(batch, coverage, is_interrupted=shrunk.is_interrupted), prop, shrunk)
+    result = replace(result, original_length=len(found.schedule))
     if shrunk.is_interrupted:
         raise build_interrupt(result)
-    return result
+    return result, coverage
 
 
-def _describe_missing_argument(system: System, properties: tuple[Property, ...], coverage: Coverage) -> str:
-    """Say which argument must be given before any number of schedules can test `system`, or return ""."""
-    if properties == CONSENSUS and not any(cls.decides for cls in system.classes):
-        return "the default properties are about decisions, and every class has decides = False; pass properties"
-    if obstacle := describe_missing_crash(Run(system)):
-        return obstacle
-    if coverage.has_timers and system.has_default_timeouts:
-        return "timers never fired, because timeouts was left out; pass timeouts=None, or timeouts=0 to keep them off"
-    untested = [prop.name for prop in properties if prop.name not in coverage.exercised]
-    if untested and coverage.schedules:
-        proposer = next(node for node, cls in enumerate(system.classes) if handles_proposals(cls))
-        fix = f"pass proposals={{{proposer}: ...}}"
-        return f"no schedule tested {join_words(untested)}, because nothing is proposed; {fix}"
-    return ""
+def _build_result(
+    batch: Batch, coverage: Coverage, limits: tuple[str, ...] = (), is_interrupted: bool = False
+) -> FuzzResult:
+    """Return the result of a search, without a counterexample."""
+    rows = []
+    for prop in batch.properties:
+        if prop.sometimes and prop.name in coverage.tested:
+            rows.append(Result.from_witness(prop, find_witness(batch, coverage.tested[prop.name], prop)))
+            continue
+        reason = "no schedule has satisfied it yet" if prop.sometimes else "no violation found"
+        if limits:
+            proof = "" if prop.needs_history else ", or use explore for a proof"
+            reason += f"; raise {' and '.join(limits)}{proof}"
+        rows.append(Result(prop.name, "inconclusive", batch.system, reason))
+    size = _describe_coverage(batch, coverage)
+    notes = describe_unused_handlers(batch.system, coverage.handlers) if limits else ()
+    return FuzzResult(
+        run=None,
+        property=None,
+        schedules=coverage.schedules,
+        events=coverage.events,
+        seed=int(batch.seed),
+        interrupted=is_interrupted,
+        cut_off=coverage.cut_off,
+        system=batch.system,
+        properties=tuple(batch.properties),
+        limits=limits,
+        results=Report(tuple(rows), batch.system, f"interrupted after {size}" if is_interrupted else size, notes),
+    )
+
+
+def _describe_coverage(batch: Batch, coverage: Coverage) -> str:
+    size = f"{format_count(coverage.schedules, 'random schedule')} ({coverage.events:,} events, seed {batch.seed})"
+    return f"{size}, {coverage.cut_off:,} of them cut off" if coverage.cut_off else size
+
+
+def _add_counterexample(result: FuzzResult, violated: Property, shrunk: "_Shrunk") -> FuzzResult:
+    run = Run(result.system, shrunk.schedule, properties=(violated,))
+    rows = {row.name: row for row in result.results}
+    for prop in result.properties:
+        if violation := prop.violation(run):  # the run may violate several
+            rows[prop.name] = Result.from_counterexample(prop, run if prop is violated else run.rewind(violation.step))
+    notes = ("Shrinking ran out of time; raise seconds for a shorter counterexample",) if shrunk.has_timed_out else ()
+    report = replace(result.results, rows=tuple(rows.values()), notes=notes)
+    return replace(result, run=run, property=violated.name, shrinking_timed_out=shrunk.has_timed_out, results=report)
+
+
+def _require_tested(batch: Batch, coverage: Coverage, limits: tuple[str, ...], seconds: float) -> None:
+    """Raise ProtocolError unless each property was put to the test."""
+    reasons = {prop.name: _explain_untested(prop, batch, coverage) for prop in batch.properties}
+    lines = [f"  {name}: {reason}\n" for name, reason in reasons.items() if reason]
+    if lines:
+        limit = f"seconds={seconds}" if "seconds" in limits else f"schedules={coverage.schedules}"
+        raise ProtocolError(
+            f"{batch.system}: fuzz() found no violation, but no schedule put these properties to the test:\n"
+            f"{''.join(lines)}The limit {limit} ended the search after {_describe_coverage(batch, coverage)}. If the "
+            "protocol, the system and the properties are right, set schedules to a larger number, with ample seconds"
+        )
+
+
+def _explain_untested(prop: Property, batch: Batch, coverage: Coverage) -> str:
+    """Say why a property wasn't tested, or return "". Besides being vacuous, a sample can be empty or stop too soon."""
+    if coverage.schedules == 0:
+        return "there was no time for a schedule"
+    reasons = []
+    if vacuity := explain_vacuity(prop, Run(batch.system), coverage.has_timers, prop.name in coverage.exercised):
+        reasons.append(vacuity)
+    elif prop.name not in coverage.tested:
+        reasons.append("what it waits for never happens before a schedule is cut off or uses up its timeouts")
+    if coverage.has_overrun and not coverage.has_finished and batch.max_events is None:
+        reasons.append(
+            "even the longest schedules were cut off with a client's operation pending; if the clients need more than "
+            f"{batch.length_limit:,} events, or never finish, set max_events"
+        )
+    return "; ".join(reasons)
 
 
 def _validate_arguments(
@@ -300,9 +328,6 @@ def _validate_arguments(
     is_count = schedules is None or (type(schedules) is int and schedules > 0)
     require(is_count, "schedules must be a positive integer or None", schedules)
     listed = (properties,) if isinstance(properties, Property) else as_tuple(properties, "properties must be a list")
-    for prop in listed:
-        is_valid = isinstance(prop, Property) and not prop.sometimes
-        require(is_valid, "properties must be Property instances that a single run can violate", prop)
     listed = add_assertion(system, require_properties(listed))
     if not listed:
         raise ProtocolError("properties must contain at least one Property, such as Agreement()")
@@ -317,7 +342,7 @@ class _Shrunk(NamedTuple):
     is_interrupted: bool = False
 
 
-def _minimize(system: System, schedule: list[Event], prop: Property, seed: int, deadline: Deadline) -> _Shrunk:
+def _minimize(system: System, schedule: list[Event], prop: Property, seed: int | str, deadline: Deadline) -> _Shrunk:
     """Fuzz for shorter counterexamples, and then shrink the shortest.
 
     Delta debugging comes second because its cost grows with the square of the length, and because it can't remove

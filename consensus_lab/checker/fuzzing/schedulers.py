@@ -15,23 +15,26 @@ A `RandomScheduler` uses one of four strategies to pick the next event:
 Each schedule also draws its own `SchedulerParams`: rates of timeouts, losses and duplicates, and crash times. Crashes
 tend to come early, while the outcome is still open.
 
+These schedules are short and hostile, so they rarely get through a long workload. A `CalmScheduler` continues one.
+
 A scheduler keeps its own list of *pending* proposals and deliveries, oldest first. To lose a message on a lossy network
 it simply forgets it. Every random draw affects the later ones, so adding or reordering any changes what a seed finds.
 """
 
 import random
 from collections.abc import Callable, Hashable, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
+from consensus_lab.checker.linearizability.history import list_waiting_clients
 from consensus_lab.model.engine.memo import pick_first
 from consensus_lab.model.engine.transitions import ENVIRONMENT
 from consensus_lab.model.events import Crash, Deliver, Drop, Event, Propose, Restart, Timeout, is_start_signal
 from consensus_lab.model.node import Options
-from consensus_lab.model.run import Trace
+from consensus_lab.model.properties.fairness import omit_delivered
+from consensus_lab.model.run import Run, Trace
 from consensus_lab.model.system import System
 
-MAX_EVENTS = 200  # per schedule
-LENGTHS = (20, 30, 50, 80, 120, MAX_EVENTS)  # most bugs need few events, but some need many
+LENGTHS = (20, 30, 50, 80, 120, 200)  # most bugs need few events, but some need many
 STRATEGIES = ("turns", "turns", "turns", "random", "priorities", "delays")
 MAX_CRASHES = 4  # scheduled in advance
 MAX_CHANGE_POINTS = 4
@@ -136,6 +139,16 @@ class RandomScheduler:
             if self._rng.random() >= self._params.loss_rate:
                 self._pending.append(self.last.space.get_packet(envelope).delivery)
         return True
+
+    @property
+    def run(self) -> Run:
+        """The run so far."""
+        return Run(self.system).derive(self.trace)
+
+    def can_continue(self) -> bool:
+        """Return whether a proposal, a message that wasn't lost or a timeout could come next."""
+        has_pending = any(self.last.vector[event.node].local.up for event in self._pending)
+        return has_pending or bool(self._list_timeouts(self.system.nodes))
 
     def _pick_option(self, options: Options) -> int:
         return self._rng.randrange(len(options))
@@ -381,3 +394,37 @@ class LeaderScheduler(RandomScheduler):
         if isinstance(event, Deliver) and self._leader not in (event.node, event.envelope.sender):
             return False
         return super()._is_active(event)
+
+
+class CalmScheduler(RandomScheduler):
+    """A generator that continues another's schedule until the nodes have finished their work.
+
+    The remaining messages arrive in random order, even those that seemed lost, and timers fire only when there are
+    none. At most one more node crashes. A protocol with heartbeats never stops, so the schedule also ends after
+    `patience` timeouts in a row during which no client is waiting.
+    """
+
+    def __init__(self, earlier: RandomScheduler, max_events: int, patience: float) -> None:
+        super().__init__(earlier.system, earlier._rng, max_events)
+        self.last = earlier.last
+        self.events = list(earlier.events)
+        self.trace = list(earlier.trace)
+        self._pending = [*self.last.pending_events, *map(Deliver, omit_delivered(earlier.run).in_flight)]
+        self._restart_steps = dict(earlier._restart_steps)
+        self._group = frozenset(self.system.nodes)
+        self._max_events = max_events
+        self._patience = patience
+        self._idle_timeouts = 0
+        crash_step = len(self.events) + self._rng.randrange(self._rng.choice((max(LENGTHS), max_events)))
+        self._params = replace(
+            self._params, strategy="random", loss_rate=0.0, loss_steps=frozenset(), crash_steps=frozenset({crash_step})
+        )
+
+    def _pick_event(self) -> Event | None:
+        if event := self._take(self._rng.choice):
+            return event
+        is_client_waiting = list_waiting_clients(self.last).difference(self.last.crashed)
+        self._idle_timeouts = 0 if is_client_waiting else self._idle_timeouts + 1
+        if self._idle_timeouts > self._patience:
+            return None
+        return self._pick_when_idle(self._list_timeouts(self.system.nodes))

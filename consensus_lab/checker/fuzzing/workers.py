@@ -18,7 +18,7 @@ from collections import deque
 from collections.abc import Callable, Generator, Hashable, Iterable, Sequence
 from concurrent.futures import Executor, Future
 from contextlib import ExitStack, contextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import lru_cache
 from types import CodeType
 from typing import Any, NamedTuple
@@ -64,7 +64,7 @@ class Definition(NamedTuple):
 
 @dataclass(frozen=True)
 class Parcel:
-    """A serialized system with its properties, and the process that sent it."""
+    """A serialized `Batch`, and the process that sent it."""
 
     data: bytes
     sender: str
@@ -79,15 +79,10 @@ class Reply(NamedTuple):
 
 
 def run_in_executor(
-    system: System,
-    properties: Sequence[Property],
-    seed: int,
-    ranges: Iterable[range],
-    deadline: Deadline,
-    executor: Executor,
+    batch: Batch, ranges: Iterable[range], deadline: Deadline, executor: Executor
 ) -> Generator[BatchResult]:
-    """Submit a batch for each range of schedule numbers until the deadline, and yield the results in the same order."""
-    parcel = _pack(system, properties)
+    """Submit `batch` with each range of schedule numbers until the deadline, and yield the results in order."""
+    parcel = _pack(batch)
     pending: deque[tuple[range, Future[Reply]]] = deque()
 
     def collect() -> BatchResult:
@@ -97,14 +92,14 @@ def run_in_executor(
         with _require_worker(numbers):
             reply = future.result(timeout)
         pending.popleft()
-        return _confirm(Batch(system, properties, seed, numbers), reply)
+        return _confirm(replace(batch, numbers=numbers), reply)
 
     try:
         for numbers in ranges:
             if deadline.remaining == 0:
                 break
             with _require_worker(numbers):
-                pending.append((numbers, executor.submit(_check_in_worker, parcel, seed, numbers)))
+                pending.append((numbers, executor.submit(_check_in_worker, parcel, numbers)))
             if len(pending) == MAX_PENDING_BATCHES:
                 yield collect()
         while pending:
@@ -127,10 +122,10 @@ def _add_cache(function: Callable[..., Any], options: dict[str, Any]) -> Callabl
     return lru_cache(**options)(function)
 
 
-def _pack(system: System, properties: Sequence[Property]) -> Parcel:
+def _pack(batch: Batch) -> Parcel:
     file = io.BytesIO()
     try:
-        _Pickler(file).dump((system, properties, _list_definitions(system, properties)))
+        _Pickler(file).dump((batch, _list_definitions(batch.system, batch.properties)))
     except Exception as error:  # an object's own __reduce__ can raise anything
         raise ProtocolError(
             f"the protocol and its properties must be serializable to reach the workers, got {format_error(error)}; "
@@ -181,16 +176,16 @@ def _describe_batch(numbers: range) -> str:
     return f"schedules {numbers.start + 1} to {numbers.stop}"
 
 
-def _check_in_worker(parcel: Parcel, seed: int, numbers: range) -> Reply:
+def _check_in_worker(parcel: Parcel, numbers: range) -> Reply:
     """Check a batch. This is the function that the executor calls."""
     # Loading a copy of a class in its own process would overwrite the original. Threads gain nothing anyway.
     if parcel.sender == _name_process():
         return Reply()
     with _lock:
-        system, properties = _unpack(parcel)
+        batch = _unpack(parcel)
         try:
             with collect_less_garbage():
-                result = check_batch(Batch(system, properties, seed, numbers))
+                result = check_batch(replace(batch, numbers=numbers))
         except Exception as error:
             return Reply(failure=format_error(error))
     if result.counterexample is not None:
@@ -199,16 +194,16 @@ def _check_in_worker(parcel: Parcel, seed: int, numbers: range) -> Reply:
 
 
 @lru_cache(maxsize=1)
-def _unpack(parcel: Parcel) -> tuple[System, Sequence[Property]]:
-    """Load a system and its properties. Raise ProtocolError unless their code is the same as the sender's."""
+def _unpack(parcel: Parcel) -> Batch:
+    """Load a batch. Raise ProtocolError unless its code is the same as the sender's."""
     forget_uses()  # A forked worker inherits the sender's classes, and copies of them must not count as redefinitions.
     try:
-        system, properties, expected = cloudpickle.loads(parcel.data)
+        batch, expected = cloudpickle.loads(parcel.data)
     except Exception as error:  # importing a module can raise anything
         raise ProtocolError(
             f"the workers must be able to load the protocol and its properties, got {format_error(error)}; {MOVE_HINT}"
         ) from None
-    loaded = {definition.key for definition in _list_definitions(system, properties)}
+    loaded = {definition.key for definition in _list_definitions(batch.system, batch.properties)}
     for definition in expected:
         if definition.key not in loaded:
             raise ProtocolError(
@@ -216,8 +211,8 @@ def _unpack(parcel: Parcel) -> tuple[System, Sequence[Property]]:
                 f"{definition.name}; {RESTART_HINT}"
             )
     _memo.close()
-    _memo.enter_context(system.memoize())
-    return system, properties
+    _memo.enter_context(batch.system.memoize())
+    return batch
 
 
 def _list_definitions(system: System, properties: Sequence[Property]) -> list[Definition]:

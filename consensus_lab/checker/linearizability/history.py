@@ -112,13 +112,23 @@ def extract_history(run: Run) -> tuple[Operation, ...]:
     return tuple(history)
 
 
-def has_records(configuration: Configuration) -> bool:
-    """Return whether any node of a configuration has recorded a call."""
+def has_response(configuration: Configuration) -> bool:
+    """Return whether any operation has returned by the time of a configuration."""
+    return any(record.kind == "return" for record in _iter_records(configuration))
+
+
+def list_waiting_clients(configuration: Configuration) -> set[int]:
+    """Return the nodes that have a pending operation."""
+    records = list(_iter_records(configuration))
+    returned = {(record.node, record.number) for record in records if record.kind == "return"}
+    return {record.node for record in records if (record.node, record.number) not in returned}
+
+
+def _iter_records(configuration: Configuration) -> Iterator[_NodeRecord]:
     for node, cls in _find_recorders(configuration.system).items():
         blank = configuration.space.memo.get_blank(node)
-        if list(cls.diff_records(blank.copy_fields(), configuration.local_states[node].copy_fields())):
-            return True
-    return False
+        for record in cls.diff_records(blank.copy_fields(), configuration.local_states[node].copy_fields()):
+            yield _NodeRecord(node, *record)
 
 
 def _find_recorders(system: Parameters) -> dict[int, Any]:

@@ -7,7 +7,7 @@ dict, or answer with an object of its own, so the property wraps it in a `_Hasha
 from collections.abc import Hashable
 from typing import Any
 
-from consensus_lab.checker.linearizability.history import Specification, extract_history, has_records
+from consensus_lab.checker.linearizability.history import Specification, extract_history, has_response
 from consensus_lab.checker.linearizability.linearization import linearize
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
@@ -30,6 +30,7 @@ class Linearizable(Property):
     """
 
     needs_history = True
+    vacuous_reason = "no operation ever returns"
 
     def __init__(self, machine: Specification) -> None:
         if isinstance(machine, type) or not (hasattr(machine, "initial") and hasattr(machine, "apply")):
@@ -42,8 +43,8 @@ class Linearizable(Property):
         raise ProtocolError("a single configuration has no history; use fuzz() or run.check()")
 
     def is_exercised(self, configuration: Configuration) -> bool:
-        """Return whether any client has started an operation."""
-        return has_records(configuration)
+        """Return whether any operation has returned. Until then, every history is linearizable."""
+        return has_response(configuration)
 
     def violation(self, run: Run) -> Violation | None:
         """Find the first response that no sequential order explains.

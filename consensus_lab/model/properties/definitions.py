@@ -242,12 +242,11 @@ class Termination(Property):
         return tuple([node for node in waiting if configuration.system.classes[node].decides])
 
     def is_exercised(self, configuration: Configuration) -> bool:
-        return any(cls.decides for cls in configuration.system.classes)
+        system = configuration.system
+        return any(cls.decides for cls in system.classes) and (bool(configuration.proposed) or not system.proposals)
 
     def is_waiting(self, configuration: Configuration) -> bool:
-        if not self.undecided(configuration):
-            return False
-        return bool(configuration.proposed) or not configuration.system.proposals
+        return bool(self.undecided(configuration)) and self.is_exercised(configuration)
 
     def check(self, configuration: Configuration) -> CheckResult:
         if self.is_waiting(configuration) and configuration.system.is_quiescent(configuration):

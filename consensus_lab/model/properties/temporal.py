@@ -81,7 +81,7 @@ class Sometimes(Property):
     """A reachability property: at least one schedule must satisfy the condition.
 
     Use it to detect checks that pass vacuously. No single run violates it, so `explore` reports a violation only after
-    a complete search.
+    a complete search, and `fuzz` raises an error if none of its schedules satisfies it.
 
     Parameters
     ----------
@@ -97,6 +97,7 @@ class Sometimes(Property):
     """
 
     sometimes = True
+    vacuous_reason = "its condition is never met"
 
     def __init__(self, name: str, condition: Condition) -> None:
         if not callable(condition):
@@ -107,6 +108,9 @@ class Sometimes(Property):
     def happens(self, configuration: Configuration) -> bool:
         """Return whether `configuration` satisfies the condition."""
         return bool(evaluate_condition(self._condition, configuration))
+
+    def is_exercised(self, configuration: Configuration) -> bool:
+        return self.happens(configuration)
 
     def check(self, configuration: Configuration) -> None:
         """Return None, since no single `configuration` violates a reachability property."""
@@ -280,7 +284,7 @@ def sometimes(condition: Condition, name: str | None = None) -> Sometimes:
     Returns
     -------
     Property
-        A property for `explore` or `verdict`. `fuzz` rejects it, because no single schedule can violate it.
+        A property for `explore`, `fuzz` or `verdict`. If none of its schedules satisfies it, `fuzz` raises an error.
 
     Examples
     --------
