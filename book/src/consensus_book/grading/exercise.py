@@ -10,14 +10,15 @@ from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, S
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
+from types import EllipsisType
 from typing import Any
 
 from consensus_book.grading.grader import Grader
 from consensus_book.grading.outcome import Check, Outcome, Requirement
-from consensus_book.grading.search import CaseSearch, sort_counterexamples
+from consensus_book.grading.search import CaseSearch, describe_timeouts, sort_counterexamples
 from consensus_lab import Agreement, Configuration, Node, Property, ProtocolError, Run, Sometimes, System, Validity
 from consensus_lab.model.network import Links
-from consensus_lab.model.node import is_protocol
+from consensus_lab.model.node import handles_timeouts, is_protocol
 from consensus_lab.model.properties.definitions import CONSENSUS
 from consensus_lab.model.values.text import format_count, join_words, show
 from consensus_lab.protocols import Coordinator
@@ -59,8 +60,11 @@ class Case:
         Each proposing node and its value.
     network : str
         The network model; see `System`.
-    crashes, restarts, timeouts, losses : int
-        Fault budgets. ``timeouts=None`` allows any number of timeouts.
+    crashes, restarts, losses : int
+        Fault budgets.
+    timeouts : int or None, optional
+        How many timers may fire in a run, or None for any number. Defaults to `n`, which is enough for one at each
+        node. With 0, code that runs on a timeout isn't checked. If the code has timers, the result states the limit.
     links : collection of (int, int), optional
         The connected (sender, receiver) pairs. Fully connected by default.
     names : tuple of str, optional
@@ -91,7 +95,7 @@ class Case:
     network: str = "reliable"
     crashes: int = 0
     restarts: int = 0
-    timeouts: int | None = 0
+    timeouts: int | None | EllipsisType = ...
     losses: int = 0
     links: Collection[tuple[int, int]] | None = None
     names: tuple[str, ...] | None = None
@@ -107,14 +111,29 @@ class Case:
     @property
     def about(self) -> str:
         """The properties and the system, in plain words."""
-        names = [prop.name for prop in self.properties]
-        if self.sometimes:
-            names.append("progress")
-        return self.describe(names)
+        return self.describe()
 
-    def describe(self, names: Sequence[str]) -> str:
-        """Return the names of some properties, followed by the system in plain words."""
-        return f"{join_words(names or ['No properties'])}: {self.description or self}"
+    def describe(self, names: Sequence[str] = (), system: System | None = None) -> str:
+        """Describe a check of this case in plain words.
+
+        Parameters
+        ----------
+        names : sequence of str, optional
+            The properties to name. Defaults to all of them.
+        system : System, optional
+            The system that was searched. If its nodes have timers, the limit on timeouts is included.
+
+        Returns
+        -------
+        str
+            The properties, followed by the system.
+        """
+        if not names:
+            names = [prop.name for prop in self.properties] + (["progress"] if self.sometimes else [])
+        text = f"{join_words(names or ['No properties'])}: {self.description or self}"
+        if system and any(map(handles_timeouts, system.classes)):
+            text += f"; {describe_timeouts(system.budgets.timeouts)}"
+        return text
 
     def start(self, protocol: type[Node], namespace: Mapping[str, Any]) -> Check:
         """Prepare a search of every schedule.
@@ -140,9 +159,9 @@ class Case:
         if self.timeouts_if_resending is None:
             limited = replace(self, description=f"{system}, with one copy of each message in flight at a time")
             return limited._create_search(protocol, namespace, bound=_has_no_copies).check
-        timeouts = self.timeouts_if_resending
-        description = f"{system}, with at most {format_count(timeouts, 'timeout')} because your code resends"
-        return replace(self, timeouts=timeouts, description=description)._create_search(protocol, namespace).check
+        description = f"{system}, with a limit because your code resends"
+        limited = replace(self, timeouts=self.timeouts_if_resending, description=description)
+        return limited._create_search(protocol, namespace).check
 
     def _create_search(self, protocol: type[Node], namespace: Mapping[str, Any], **options: Any) -> CaseSearch:
         system = self.system(protocol, namespace)
@@ -181,6 +200,8 @@ class Case:
                 raise ProtocolError(f"the check requires a class named {name}, got none; copy it from the starter code")
             classes.append(namespace[name])
         options = {name: getattr(self, name) for name in SYSTEM_OPTIONS}
+        if self.timeouts is ...:
+            options["timeouts"] = self.n if any(map(handles_timeouts, classes or [protocol])) else 0
         return System(classes or protocol, self.n, dict(self.proposals), **options)
 
     def __str__(self) -> str:
@@ -198,13 +219,10 @@ class Case:
         for count, singular, plural in (
             (self.crashes, "crash", "crashes"),
             (self.restarts, "restart", "restarts"),
-            (self.timeouts, "timeout", "timeouts"),
             (self.losses, "lost message", "lost messages"),
         ):
             if count:
                 budgets.append(f"at most {NUMBER_WORDS[count]} {singular if count == 1 else plural}")
-        if self.timeouts is None:
-            budgets.append("unlimited timeouts")
         return budgets or ["no faults"]
 
 

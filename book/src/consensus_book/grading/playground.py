@@ -18,12 +18,12 @@ from consensus_book.grading.exercise import SYSTEM_OPTIONS, Case
 from consensus_book.grading.grader import Grader
 from consensus_book.grading.handler_errors import explain_handler_error
 from consensus_book.grading.outcome import Check, Outcome, Requirement
-from consensus_book.grading.search import CaseSearch, select_runs, sort_counterexamples
+from consensus_book.grading.search import CaseSearch, describe_timeouts, select_runs, sort_counterexamples
 from consensus_book.printed import read_printed
 from consensus_lab import Configuration, Node, Property, ProtocolError, Report, StateGraph, Termination, verdict
 from consensus_lab.checker.results import Status
 from consensus_lab.model.network import NETWORKS
-from consensus_lab.model.node import handles_proposals
+from consensus_lab.model.node import handles_proposals, handles_timeouts
 from consensus_lab.model.properties.definitions import CONSENSUS
 from consensus_lab.model.values.text import join_words, show
 
@@ -186,12 +186,15 @@ class ChosenSystem:
 
     def _describe_search(self, search: CaseSearch, protocol: type[Node]) -> str:
         """Say what the system is, how much of it was searched, and what it can decide."""
+        text = str(self.case)
+        if handles_timeouts(protocol):
+            text += f", {describe_timeouts(search.system.budgets.timeouts)}"
         if search.graph.complete:
-            text = f"{self.case}; {search.results.coverage}."
+            text += f"; {search.results.coverage}."
             if protocol.decides:
                 text += _describe_decisions(search.graph)
         else:
-            text = f"{self.case}. {search.describe_coverage()}"
+            text += f". {search.describe_coverage()}"
         if search.fuzz_violations:
             shortest = min(search.results.counterexamples.values(), key=len)
             text += search.describe_discovery(shortest)

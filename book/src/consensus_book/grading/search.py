@@ -19,6 +19,7 @@ from consensus_book.grading.loop_guard import InfiniteLoopError
 from consensus_book.grading.outcome import NO_PROGRESS, Outcome
 from consensus_lab import (
     Assertion,
+    Configuration,
     Property,
     ProtocolError,
     Report,
@@ -27,6 +28,7 @@ from consensus_lab import (
     Sometimes,
     StateGraph,
     System,
+    Timeout,
     explore,
     simulate,
 )
@@ -55,11 +57,7 @@ class SearchGoals(Protocol):
     def properties(self) -> tuple[Property, ...]: ...
     @property
     def sometimes(self) -> tuple[Sometimes, ...]: ...
-    @property
-    def timeouts(self) -> int | None: ...
-    @property
-    def about(self) -> str: ...
-    def describe(self, names: Sequence[str]) -> str: ...
+    def describe(self, names: Sequence[str] = (), system: System | None = None) -> str: ...
 
 
 class CaseSearch:
@@ -188,10 +186,13 @@ class CaseSearch:
             return stall
         why = " ".join(f"{result.name}: {result.summary}." for result in report if not result)
         size = format_count(len(self.graph), "configuration")
-        lines: list[tuple[Status, str]] = [(report.status, f"{self.case.about} (complete search of {size})")]
+        lines: list[tuple[Status, str]] = [(report.status, f"{self._describe()} (complete search of {size})")]
         if not report:
             return Outcome("inconclusive", report.headline, why, report, self.case.properties, lines=lines)
         return Outcome("passed", "Passed", why, report, self.case.properties, select_runs(report), lines)
+
+    def _describe(self, names: Sequence[str] = ()) -> str:
+        return self.case.describe(names, self.system)
 
     def _explain_violation(self, report: Report) -> Outcome:
         name, shortest = next(iter(sort_counterexamples(report).items()))
@@ -202,7 +203,7 @@ class CaseSearch:
             results=report,
             properties=self.case.properties,
             runs=select_runs(report),
-            lines=[("violated", self.case.describe(list(report.counterexamples)))],
+            lines=[("violated", self._describe(list(report.counterexamples)))],
         )
 
     def _explain_incomplete(self, report: Report) -> Outcome:
@@ -218,7 +219,7 @@ class CaseSearch:
             why=f"No violation found so far, but the search hit its limit. {self.describe_coverage()} {advice}",
             results=report,
             properties=self.case.properties,
-            lines=[("inconclusive", f"{self.case.about} (search incomplete after {size})")],
+            lines=[("inconclusive", f"{self._describe()} (search incomplete after {size})")],
             can_resume=True,
         )
 
@@ -234,23 +235,26 @@ class CaseSearch:
             results=report,
             properties=self.case.properties,
             runs={"A run that stalls": run},
-            lines=[("violated", self.case.describe(["Progress"]))],
+            lines=[("violated", self._describe(["Progress"]))],
         )
 
     def _find_stall(self, report: Report) -> tuple[Run, str] | None:
         """If a complete search shows a lack of progress, return a run that shows it and the reason."""
+        budget = describe_timeouts(self.system.budgets.timeouts)
         for goal in self.case.sometimes:
-            # No schedule meets a violated goal, so any run serves as an example.
             if goal.name in self.graph.violations:
-                run = simulate(self.system, seed=1, max_events=MAX_STALLED_EVENTS)
-                return run, f"There is no schedule in which {goal.name}."
+                why = f"There is no schedule in which {goal.name}."
+                if any(map(_has_blocked_timer, self.graph)):
+                    why = (
+                        f"This check allows {budget}, and within that limit there is no schedule in which {goal.name}."
+                    )
+                # No schedule meets a violated goal, so any run serves as an example.
+                return _simulate_within_budget(self.system), why
         for prop in self.case.properties:
             if report[prop.name]:  # It holds.
                 continue
             run = self.graph.find_blocked_run(prop)
             if run is not None:
-                timeouts = self.case.timeouts
-                budget = f"at most {format_count(timeouts, 'timeout')}" if timeouts else "no timeouts"
                 why = f"This check requires {prop.name} with {budget}, but the run shown ends up waiting for a timer."
                 return run, why
         return None
@@ -265,6 +269,26 @@ class CaseSearch:
         is_liveness = any(self.results[prop.name].run is run for prop in self.graph.properties if prop.eventual)
         is_shortest = self._options.get("after") is None and not is_liveness
         return f" The shortest counterexample in this system has {size}." if is_shortest else ""
+
+
+def describe_timeouts(limit: int | None) -> str:
+    """Put a limit on timeouts in words, such as "at most 3 timeouts"."""
+    if limit is None:
+        return "unlimited timeouts"
+    return f"at most {format_count(limit, 'timeout')}" if limit else "no timeouts"
+
+
+def _has_blocked_timer(configuration: Configuration) -> bool:
+    return configuration.remaining_budgets.timeouts == 0 and any(map(configuration.timers, configuration.system.nodes))
+
+
+def _simulate_within_budget(system: System) -> Run:
+    """Return a short run. A simulation ignores the limit on timeouts, so stop before it is exceeded."""
+    run = simulate(system, seed=1, max_events=MAX_STALLED_EVENTS)
+    for step, event in enumerate(run.events):
+        if isinstance(event, Timeout) and _has_blocked_timer(run.configurations[step]):
+            return run.rewind(step)
+    return run
 
 
 def sort_counterexamples(report: Report) -> dict[str, Run]:

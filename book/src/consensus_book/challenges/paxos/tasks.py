@@ -48,7 +48,13 @@ RANDOM = require(
 )
 # `sometimes=()` turns off the default requirement that each value can be decided. The scripts above test progress.
 SEARCHES = (
-    Case(network="lossy", properties=SAFETY, sometimes=(), description="3 nodes, two proposers and a lossy network"),
+    Case(
+        network="lossy",
+        timeouts=0,
+        properties=SAFETY,
+        sometimes=(),
+        description="3 nodes, two proposers and a lossy network",
+    ),
     Case(
         network="lossy",
         links=THROUGH_C,
@@ -57,7 +63,7 @@ SEARCHES = (
         restarts=1,
         properties=SAFETY,
         sometimes=(),
-        description="3 nodes, two proposers that can only reach C, a lossy network, one timeout and one restart",
+        description="3 nodes, two proposers that can only reach C, a lossy network and one restart",
     ),
 )
 # These replace `SEARCHES` when the reader writes all of Paxos. Without the base classes of `scaffolding`, nodes may
@@ -66,6 +72,7 @@ SMALL_SEARCHES = (
     Case(
         network="lossy",
         links=THROUGH_C,
+        timeouts=0,
         crashes=1,
         restarts=1,
         properties=SAFETY,
@@ -79,7 +86,7 @@ SMALL_SEARCHES = (
         timeouts=1,
         properties=SAFETY,
         sometimes=(),
-        description="3 nodes, two proposers that can only reach C, messages in order and one timeout",
+        description="3 nodes, two proposers that can only reach C, and messages in order",
     ),
 )
 HINTS = {
@@ -179,9 +186,10 @@ flexible_quorums = Exercise(
         Case(
             n=4,
             network="lossy",
+            timeouts=0,
             properties=SAFETY,
             sometimes=(),
-            description="4 nodes, two proposers, a lossy network and no retries",
+            description="4 nodes, two proposers and a lossy network",
         ),
         require(
             "Agreement and Validity: up to three proposers and every kind of fault ({} random schedules)",

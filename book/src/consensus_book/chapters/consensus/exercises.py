@@ -34,13 +34,14 @@ hand_over = Exercise(
     "answer. You can change any method or message, but keep the timer.",
     "Handover",
     (
-        Case(proposals=CLICKS, sometimes=EITHER_CAN_WIN, description="3 nodes, no move"),
+        Case(proposals=CLICKS, sometimes=EITHER_CAN_WIN, timeouts=0, description="3 nodes, no move"),
         Case(proposals=CLICKS, sometimes=EITHER_CAN_WIN, timeouts=None, description="3 nodes, a move at any time"),
         _switch_off_early(A, "shipped"),
         _switch_off_early(B, "canceled"),
         Case(
             proposals=((A, "Ada"), (C, "Grace")),
             sometimes=(),
+            timeouts=0,
             crashes=1,
             opening=lambda system: Run(system).then(Crash(B)),
             description="3 nodes, no move, and B is down",

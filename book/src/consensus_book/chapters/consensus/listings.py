@@ -45,7 +45,7 @@ FAILOVER = Listing(
     context="from consensus_lab import Message, Node\n"
     "from consensus_lab.protocols.voting.coordinator import Coordinator, Final, Initialize",
     requirements=(
-        _create_case(SAFETY, "when no timer fires", timeouts=0, sometimes=OUTCOMES),
+        _create_case(SAFETY, "when nothing fails", timeouts=0, sometimes=OUTCOMES),
         _create_case((Validity(), *TERMINATION), "even if a node crashes", crashes=1),
         _create_case((Agreement(),), "when a timer fires although nothing has failed", known_failure="the split brain"),
     ),

@@ -23,7 +23,8 @@ one_sided_round = Exercise(
     "Round",
     (
         Case(proposals=((0, "red"), (1, "blue"), (2, "red")), properties=SAFETY, sometimes=can_decide("red")),
-        Case(n=4, proposals=TWO_AGAINST_TWO, properties=(NO_DISAGREEMENT,), sometimes=()),
+        # Four nodes with timers have too many schedules, so this case leaves timers to the others.
+        Case(n=4, timeouts=0, proposals=TWO_AGAINST_TWO, properties=(NO_DISAGREEMENT,), sometimes=()),
         Case(proposals=((0, "red"), (1, "blue"), (2, "blue")), properties=SAFETY, sometimes=can_decide("blue")),
         sample_elections(("red", "blue", "amber")),
     ),

@@ -73,7 +73,7 @@ PAXOS = Listing(
             sometimes=can_all_decide("blue", "red"),
             shortcut=_search_through_c,
         ),
-        create_case(SAFETY, "if a node crashes and restarts", network="lossy", crashes=1, restarts=1),
+        create_case(SAFETY, "if a node crashes and restarts", network="lossy", crashes=1, restarts=1, timeouts=0),
         create_case(
             SAFETY,
             "two retries, after A and B get a vote each for different values",
@@ -92,7 +92,7 @@ PAXOS = Listing(
             # C promises A's ballot and then B's. B finishes phase 1 with C and E, while A still needs D's promise.
             opening=lambda system: _propose_both(system, (A, C), (C, A), (B, C), (C, B), (B, E), (E, B)),
         ),
-        create_case(TERMINATION, "when nothing fails and no timer fires"),
+        create_case(TERMINATION, "when nothing fails", timeouts=0),
         create_case(
             TERMINATION,
             "one retry, after B interrupts A's ballot and crashes",

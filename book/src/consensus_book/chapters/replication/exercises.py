@@ -66,7 +66,7 @@ pay_once = Exercise(
     "keeps retrying must get every receipt. The till may also crash and restart: what does it need to remember?",
     "Till",
     (
-        _shop(5, 3),
+        _shop(5, 3, timeouts=0),
         _shop(5, 3, network="lossy", timeouts=None),
         _shop(4, 4, 7, 4, network="lossy", timeouts=None),
         _shop(4, 4, 7, network="lossy", timeouts=None, crashes=2, restarts=2),

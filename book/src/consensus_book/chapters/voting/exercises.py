@@ -27,6 +27,7 @@ TIE = Case(
     description="4 nodes that have voted two against two",
 )
 
+# Four nodes with timers have too many schedules, so those cases leave timers to the others and to `sample_elections`.
 off_by_one = Exercise(
     "off_by_one",
     "Off by one",
@@ -36,7 +37,7 @@ off_by_one = Exercise(
     "TidyVote",
     (
         Case(n=3),
-        Case(n=4, properties=SAFETY),
+        Case(n=4, timeouts=0, properties=SAFETY),
         Case(n=3, network="lossy", crashes=1, properties=SAFETY),
         sample_elections(LUNCH[:2]),
     ),
@@ -118,8 +119,8 @@ split_vote = Exercise(
     "a crash and no majority, the nodes are allowed to get stuck.",
     "SplitVote",
     (
-        Case(n=4),
-        Case(n=4, proposals=((1, "tea"),), crashes=1, sometimes=can_decide("tea")),
+        Case(n=4, timeouts=0),
+        Case(n=4, timeouts=0, proposals=((1, "tea"),), crashes=1, sometimes=can_decide("tea")),
         Case(n=3),
         Case(n=2, proposals=((0, "tea"), (1, "soup")), sometimes=()),
         sample_elections(LUNCH, breaks_ties=True),

@@ -59,7 +59,7 @@ TIE_BREAK_VOTE = Listing(
     context="from consensus_lab import Message, Node\n"
     "from consensus_lab.protocols.voting.majority import MajorityVote, Voted, VoteFor",
     requirements=(
-        create_case(SAFETY, "when no timer fires", sometimes=OUTCOMES),
+        create_case(SAFETY, "when nothing fails", timeouts=0, sometimes=OUTCOMES),
         create_case((Validity(), *TERMINATION), "even if a node crashes", crashes=1, timeouts=None),
         create_case(
             (Agreement(),),
