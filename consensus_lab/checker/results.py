@@ -16,7 +16,7 @@ from consensus_lab.model.properties.definitions import Assertion, Property
 from consensus_lab.model.rich_display import RichDisplayMixin
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.model.values.text import format_count, join_words
+from consensus_lab.model.values.text import format_count, join_words, quote_property
 
 Status = Literal["violated", "inconclusive", "holds"]
 NO_PROPERTIES = "Inconclusive: there are no properties to check"
@@ -164,8 +164,7 @@ class Report(ReportDisplayMixin):
     @property
     def headline(self) -> str:
         """A one-line summary that names the properties with the worst status."""
-        names = [result.name for result in self if result.status == self.status]
-        names = [name if name.isidentifier() else f"“{name}”" for name in names]
+        names = [quote_property(result.name) for result in self if result.status == self.status]
         if not names:
             return NO_PROPERTIES
         if self.status == "holds":

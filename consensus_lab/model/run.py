@@ -40,6 +40,7 @@ from consensus_lab.model.properties.definitions import CONSENSUS, Property, Viol
 from consensus_lab.model.rich_display import RichDisplayMixin
 from consensus_lab.model.system import System
 from consensus_lab.model.values import Value
+from consensus_lab.model.values.text import quote_property
 
 if TYPE_CHECKING:
     import networkx
@@ -352,7 +353,7 @@ class Run(RichDisplayMixin):
         outputs = [self.output(step) for step in range(len(self) + 1)]
         lines = self._transcript.list_lines(self.times, outputs, is_stuck)
         for name, violation in self.violations.items():
-            lines.append(f"{name} is violated at step {violation.step}: {violation.reason}")
+            lines.append(f"{quote_property(name)} is violated at step {violation.step}: {violation.reason}")
         return "\n".join(lines)
 
     @cached_property

@@ -14,7 +14,7 @@ from consensus_lab.model.events import Deliver, Event
 from consensus_lab.model.properties.definitions import Property, Termination
 from consensus_lab.model.properties.fairness import describe_fair_cycle, is_repeat
 from consensus_lab.model.run import Run
-from consensus_lab.model.values.text import capitalize, join_words
+from consensus_lab.model.values.text import capitalize, join_words, quote_property
 from consensus_lab.simulation import simulate
 from consensus_lab.viz.scene.build import build_scene, default_properties
 from consensus_lab.viz.scene.types import Annotation, Scene, StepLabel
@@ -38,7 +38,7 @@ def build_report_entries(report: Report) -> list[ReportEntry]:
         return [ReportEntry(run, build_entry("run", "One run of many", [build_scene(run)], f"{report.headline}."))]
     entries = []
     for number, (name, run) in enumerate(report.counterexamples.items(), 1):
-        title = f"{name} is violated"
+        title = f"{quote_property(name)} is violated"
         # Keying by name removes duplicates. The run's own property replaces a default one of the same name.
         properties = {prop.name: prop for prop in (*default_properties(run), *run.properties)}
         scene = explain_run(run, title, tuple(properties.values()))

@@ -92,7 +92,7 @@ class FuzzResult(ReportDisplayMixin):
     results: Report = field(kw_only=True, compare=False, repr=False)
 
     def __bool__(self) -> bool:
-        found = f"{self.property} is violated" if self.run else "no violation was found, which proves nothing"
+        found = self.results.headline if self.run else "no violation was found, which proves nothing"
         raise ProtocolError(
             f"the result of fuzz() is neither true nor false ({found}); to require that it finds no violation, write "
             "assert fuzz(...).run is None"

@@ -4,10 +4,11 @@ import re
 
 from consensus_lab.model.properties import definitions as properties
 from consensus_lab.model.run import Run
+from consensus_lab.model.values.text import quote_property
 from consensus_lab.viz.scene.types import PropertyStatus, Sign
 
 SIGNS: dict[str, Sign] = {"Agreement": "ne", "Validity": "cross", "Termination": "none"}  # any other has "bang"
-HEADLINES = {  # For any other property, the headline is the reason for the violation.
+HEADLINES = {
     "Validity": "Nobody proposed that value",
     "Termination": "Stuck forever",
     "ElectionSafety": "Two leaders in one term",
@@ -39,7 +40,10 @@ def build_verdict(prop: properties.Property, run: Run) -> PropertyStatus:
 
     verdict["violated"] = violation.step
     verdict["why"] = violation.reason
-    verdict["headline"] = HEADLINES.get(prop.name, violation.reason)
+    # A property that was given no name goes by that of its class, and its own explanation says more than that.
+    is_named = prop.name != type(prop).__name__
+    headline = f"{quote_property(prop.name)} is violated" if is_named else violation.reason
+    verdict["headline"] = HEADLINES.get(prop.name, headline)
     nodes = sorted(set(violation.nodes))
     if len(nodes) == 2 and not prop.eventual:
         verdict["between"] = nodes

@@ -9,7 +9,6 @@ Use `RunViewModel.print_field` for a value from a configuration or a message. It
 `value_labels` defines a value's *label*.
 """
 
-import re
 from collections.abc import Callable, Collection, Iterator
 from typing import Any, TypeVar
 
@@ -27,9 +26,11 @@ from consensus_lab.viz.scene.types import Chips, Stopped
 
 T = TypeVar("T")
 
-# A reply is a refusal if its class name matches REFUSAL, or if a field whose name matches CONSENT is False.
-REFUSAL = re.compile(r"Nack|Reject|Refus|Denied|Deny|Stale|^No$")
-CONSENT = re.compile(r"^ok$|success|granted|accepted|approved")
+# A reply is a refusal if its class has one of these names, or if one of these fields is False.
+REFUSAL_CLASSES = (
+    "Nack", "No", "Reject", "Rejected", "Rejection", "Refuse", "Refused", "Refusal", "Deny", "Denied", "Stale",
+)  # fmt: skip
+CONSENT_FIELDS = ("ok", "success", "granted", "vote_granted", "accepted", "approved")
 
 
 class RunViewModel:
@@ -239,6 +240,6 @@ class RunViewModel:
 
 def _is_refusal(reply: Message) -> bool:
     """Return whether a reply has a name such as ``Nack``, or a field such as ``success`` that is False."""
-    if REFUSAL.search(type(reply).__name__):
+    if type(reply).__name__ in REFUSAL_CLASSES:
         return True
-    return any(getattr(reply, name) is False and CONSENT.search(name) for name in reply._fields)
+    return any(getattr(reply, name) is False and name in CONSENT_FIELDS for name in reply._fields)

@@ -13,6 +13,7 @@ from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Propose, describe
 from consensus_lab.model.properties.definitions import Property
 from consensus_lab.model.run import Run
+from consensus_lab.model.values.text import quote_property
 
 Condition = str | int | Callable[[Configuration], object] | None
 MAX_LISTED_STEPS = 40  # in error messages
@@ -49,7 +50,7 @@ def _list_phrases(run: Run, properties: Iterable[Property]) -> list[list[str]]:
         effects = [f"{names[event.node]} {effect}" for effect in run.effects(step)]
         phrases.append([describe(event, names), *effects])
     for name, violation in run.check(properties).items():
-        phrases[violation.step].append(f"{name} is violated")
+        phrases[violation.step] += [f"{name} is violated", f"{quote_property(name)} is violated"]
     return phrases
 
 

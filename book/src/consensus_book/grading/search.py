@@ -38,7 +38,7 @@ from consensus_lab.checker.fuzzing.fuzz import search_randomly
 from consensus_lab.checker.results import Status
 from consensus_lab.checker.search.deadline import Deadline
 from consensus_lab.model.properties.temporal import LeadsTo
-from consensus_lab.model.values.text import capitalize, format_count
+from consensus_lab.model.values.text import capitalize, format_count, quote_property
 
 MAX_STATES = 200_000  # for searches without a time limit
 MAX_SCHEDULES = 300  # for fuzzing without a time limit
@@ -48,6 +48,8 @@ MAX_EVENTS = 500  # in a simulated run
 SEARCH_TIME_FRACTION = 0.6  # the rest is for building counterexamples and fuzzing
 MIN_FUZZ_FRACTION = 0.2  # of the time limit, even if the exploration has used all of it
 MAX_STALLED_EVENTS = 30  # in a run that makes no progress, which may retry forever
+# The book's own properties are written like the built-in ones, without quotation marks.
+BOOK_PROPERTIES = ("ExactlyOnce", "Fencing", "Finality", "Progress", "Receipts", "VoteValidity", "Withdrawal")
 
 
 class SearchGoals(Protocol):
@@ -198,7 +200,7 @@ class CaseSearch:
         name, shortest = next(iter(sort_counterexamples(report).items()))
         return Outcome(
             kind="violated",
-            headline=f"{name} is violated",
+            headline=_describe_violation(name),
             why=f"{capitalize(report[name].reason)}.{self.describe_discovery(shortest)}",
             results=report,
             properties=self.case.properties,
@@ -271,6 +273,10 @@ class CaseSearch:
         return f" The shortest counterexample in this system has {size}." if is_shortest else ""
 
 
+def _describe_violation(name: str) -> str:
+    return f"{name if name in BOOK_PROPERTIES else quote_property(name)} is violated"
+
+
 def describe_timeouts(limit: int | None) -> str:
     """Put a limit on timeouts in words, such as "at most 3 timeouts"."""
     if limit is None:
@@ -299,5 +305,5 @@ def sort_counterexamples(report: Report) -> dict[str, Run]:
 
 def select_runs(report: Report) -> dict[str, Run]:
     """Return the runs to show for a report, by title: its counterexamples, or else a sample run."""
-    runs = {f"{name} is violated": run for name, run in sort_counterexamples(report).items()}
+    runs = {_describe_violation(name): run for name, run in sort_counterexamples(report).items()}
     return runs or {"A sample run": simulate(report.system, seed=1, max_events=MAX_EVENTS)}

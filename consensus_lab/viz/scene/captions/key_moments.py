@@ -1,5 +1,7 @@
 """Choose the few steps at which a run without narration pauses, and caption them.
 
+A short run pauses at every step, so what follows is about longer ones.
+
 Some steps are always kept, such as the opening proposals, the first decision and the end. The others are ranked by what
 they do, and chosen one at a time. A step loses rank if it repeats a step of the same *kind*, such as another vote for
 red. Among equals, the one that is farthest from those already chosen wins, which spreads the moments over the run.
@@ -15,12 +17,13 @@ from collections.abc import Hashable, Iterator, Sequence
 from enum import IntEnum
 from typing import NamedTuple
 
-from consensus_lab.model.values.text import capitalize, humanize_class_name
+from consensus_lab.model.values.text import capitalize, quote_property
 from consensus_lab.viz.scene.causes import find_causes, find_late_delivery, find_sending_step, find_violating_step
 from consensus_lab.viz.scene.printing.phrases import count_words, join_phrases
 from consensus_lab.viz.scene.types import MomentRow, Scene, Step
 
 MAX_SHORT_RUN = 8  # steps; such a run pauses at every one
+MAX_SHORT_COUNTEREXAMPLE = 16  # likewise, because any step may be the fatal one
 MAX_MOMENTS = 6  # besides the start; a counterexample gets one more
 MAX_MOMENTS_BEFORE_FORK = 4  # unless more steps than that are essential
 MAX_WORDS = 17  # A caption mentions earlier steps only within this length.
@@ -89,11 +92,11 @@ def narrate_moment(scene: Scene, since: int, number: int) -> str:
     if number == len(steps):
         ending = scene.get("ending") or ""
         has_failed = step.get("effect") == "fails"  # Then the ending gives the error.
-        has_room = len(steps) <= MAX_SHORT_RUN or count_words(story) + count_words(ending) <= MAX_WORDS
+        has_room = _is_short(scene) or count_words(story) + count_words(ending) <= MAX_WORDS
         return f"{story} {ending}" if number == since + 1 and has_room and not has_failed else ending
     for verdict in scene["properties"]:
         if verdict["violated"] == number:
-            return f"{story} {humanize_class_name(verdict['name'])} is violated."
+            return f"{story} {quote_property(verdict['name'], humanize=True)} is violated."
     if skipped and all(each["kind"] == "propose" for each in [*skipped, step]):
         return " ".join(_summarize(scene, [*skipped, step]))
     for sentence in reversed(_summarize(scene, skipped)):
@@ -103,9 +106,15 @@ def narrate_moment(scene: Scene, since: int, number: int) -> str:
     return story
 
 
+def _is_short(scene: Scene) -> bool:
+    """Return whether a run is short enough to caption every step."""
+    is_counterexample = any(verdict["violated"] is not None for verdict in scene["properties"])
+    return len(scene["steps"]) <= (MAX_SHORT_COUNTEREXAMPLE if is_counterexample else MAX_SHORT_RUN)
+
+
 def _choose_steps(scene: Scene, part: range, limit: int) -> list[int]:
     """Return the steps at which to pause in a part of a run, in order."""
-    if len(part) <= MAX_SHORT_RUN:
+    if _is_short(scene) or len(part) <= MAX_SHORT_RUN:
         return list(part)
     candidates = _list_candidates(scene, part)
     chosen = set(_iter_essential_steps(scene, part))

@@ -6,7 +6,7 @@ For example: "But A decided red", or "Now every node has decided."
 from collections.abc import Iterable, Iterator
 
 from consensus_lab.model.properties.fairness import omit_delivered
-from consensus_lab.model.values.text import humanize_class_name
+from consensus_lab.model.values.text import quote_property
 from consensus_lab.viz.scene.printing.phrases import join_phrases
 from consensus_lab.viz.scene.types import PropertyStatus
 from consensus_lab.viz.scene.view_model import RunViewModel
@@ -34,7 +34,7 @@ def _describe_violation(view_model: RunViewModel, verdict: PropertyStatus, step:
         return "But nobody has proposed it."
     if verdict["name"] == "Termination" and run.system.is_quiescent(omit_delivered(run.rewind(step))):
         return _describe_deadlock(view_model, step)
-    return f"{humanize_class_name(verdict['name'])} is violated: {verdict['why']}."
+    return f"{quote_property(verdict['name'], humanize=True)} is violated: {verdict['why']}."
 
 
 def _describe_conflicts(view_model: RunViewModel, step: int, decision: str) -> str:
