@@ -36,6 +36,7 @@ parts:
     chapters:
       - file: book/how_to/analyze_a_run
       - file: book/how_to/check_linearizability
+      - file: book/how_to/use_more_cores
       - file: book/how_to/teach_a_class
       - file: book/how_to/publish_your_copy
   - caption: Reference

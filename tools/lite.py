@@ -38,7 +38,7 @@ CDN = "https://cdn.jsdelivr.net/pyodide/v{}/full/"
 PACKAGES = (
     "asttokens decorator executing ipython ipython-pygments-lexers jedi matplotlib-inline micropip packaging parso "
     "prompt-toolkit pure-eval pygments stack-data traitlets typing-extensions wcwidth "
-    "anywidget comm ipywidgets networkx psygnal"
+    "anywidget comm ipywidgets networkx psygnal tqdm"
 ).split()
 PAGE_SUFFIXES = (".bib", ".ipynb", ".md")
 NOTEBOOK_LINK = re.compile(r"(\]\([\w./-]+)\.ipynb")  # relative links only

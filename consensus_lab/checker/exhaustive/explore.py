@@ -9,7 +9,7 @@ from typing import Any
 from consensus_lab.checker.exhaustive.constraint import Constraint
 from consensus_lab.checker.exhaustive.growth import has_growing_channels
 from consensus_lab.checker.exhaustive.model_checker import ModelChecker
-from consensus_lab.checker.exhaustive.state_graph import StateGraph, parse_progress
+from consensus_lab.checker.exhaustive.state_graph import StateGraph
 from consensus_lab.checker.results import build_interrupt
 from consensus_lab.checker.search.limits import validate_limits
 from consensus_lab.model.engine.transitions import ENVIRONMENT
@@ -58,8 +58,8 @@ def explore(
     max_states : int, optional
         Maximum number of configurations. Defaults to 1,000,000 unless `seconds` is given.
     progress : bool or callable
-        If True, periodically print progress to standard error. A callable instead receives the number of
-        configurations found and the number still to be expanded.
+        If True, show a running count of configurations, with tqdm. A callable instead receives the number found and
+        the number still to be expanded.
     properties : iterable of Property
         The properties to check. Defaults to Agreement, Validity and Termination. For `Linearizable`, use `fuzz`.
     bound : function of a Configuration, optional
@@ -104,7 +104,7 @@ def explore(
     require(type(stop_on_violation) is bool, "stop_on_violation must be True or False", stop_on_violation)
     start = Run(system) if after is None else _replay(system, after)
     checker = ModelChecker(start, properties, Constraint(system, bound, capacity), reduce, stop_on_violation)
-    report = checker.run(limit, seconds, parse_progress(progress))
+    report = checker.run(limit, seconds, progress)
     graph = StateGraph(checker, report)
     if graph.interrupted:
         raise build_interrupt(graph)

@@ -11,7 +11,7 @@ round it verifies what it has discarded, and stops if it already has a counterex
 round, it alternates between expanding a *chunk* of configurations and checking the properties on them.
 """
 
-from collections.abc import Callable, Generator
+from collections.abc import Generator
 from contextlib import contextmanager
 from math import inf
 
@@ -22,6 +22,7 @@ from consensus_lab.checker.results import Report
 from consensus_lab.checker.search.deadline import Deadline, OutOfTime
 from consensus_lab.checker.search.limits import GRACE_FACTOR, collect_less_garbage
 from consensus_lab.checker.search.predicates import ReadsMessages
+from consensus_lab.checker.search.progress import Progress, track_progress
 from consensus_lab.checker.search.reduction import ReducedSpace, can_discard_messages
 from consensus_lab.model.engine.memo import MemoizedHandlers, TooManyChoices
 from consensus_lab.model.engine.shared_state import SharedState
@@ -32,7 +33,6 @@ from consensus_lab.model.properties.definitions import Assertion, Property, chec
 from consensus_lab.model.run import Run
 from consensus_lab.model.values.ordering import OrderMatters
 
-Progress = Callable[[int, int], object]  # receives the numbers of found and of unexpanded configurations
 # The memos of handler calls, keyed by whether they sort dicts. Searches of the same classes and network
 # can share them.
 Memos = dict[bool, MemoizedHandlers]
@@ -77,20 +77,21 @@ class ModelChecker(Evidence):
         self._sorts_dicts = True
         self.start_over(self._create_space())
 
-    def run(self, max_states: float, seconds: float | None = None, progress: Progress | None = None) -> Report:
+    def run(self, max_states: float, seconds: float | None = None, progress: bool | Progress = False) -> Report:
         """Search until there are `max_states` configurations, time runs out or every result is known."""
         max_states = max(max_states, len(self.search))  # what has been found is kept
         # A search that is resumed after it stopped early continues to its limit.
         may_stop_early = self.stop_reason not in ("violation", "settled")
         end = Deadline(seconds).end
         grace = 0 if seconds is None else (GRACE_FACTOR - 1) * seconds
-        with self.unedited_code() as edited, collect_less_garbage():
+        tracker = track_progress(progress, "configurations", lambda: len(self.search))
+        with tracker as notify, self.unedited_code() as edited, collect_less_garbage():
             if edited:
                 raise ProtocolError(f"resuming requires the same code, but {edited[0]} has changed; call explore again")
             while True:
                 try:
                     self.deadline.end = end
-                    self.stop_reason = self._run_rounds(max_states, may_stop_early, progress)
+                    self.stop_reason = self._run_rounds(max_states, may_stop_early, notify)
                     self.deadline.end = end + grace
                     return self._build_report()
                 except _DiscardedByMistake:

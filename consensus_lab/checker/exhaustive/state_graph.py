@@ -8,15 +8,15 @@ the search. An unfinished search is reliable only in the *covered* part of its q
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Iterator
 from functools import cache, cached_property
 from math import inf
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from consensus_lab.checker.exhaustive.model_checker import ModelChecker, Progress
+from consensus_lab.checker.exhaustive.model_checker import ModelChecker
 from consensus_lab.checker.results import Report, ReportDisplayMixin, build_interrupt
 from consensus_lab.checker.search.limits import validate_limits
+from consensus_lab.checker.search.progress import Progress
 from consensus_lab.checker.search.quiescence import drain
 from consensus_lab.checker.search.reduction import find_vector
 from consensus_lab.checker.valency.decision_steps import TwoWayStep, find_two_way_steps
@@ -146,7 +146,7 @@ class StateGraph(ReportDisplayMixin):
         (100, 633, True)
         """
         limit = validate_limits(seconds, max_states, default=inf)
-        self._update(self._checker.run(limit, seconds, parse_progress(progress)))
+        self._update(self._checker.run(limit, seconds, progress))
         if self.interrupted:
             raise build_interrupt(self)
         return self
@@ -359,16 +359,3 @@ class StateGraph(ReportDisplayMixin):
             reason = "no schedule leads to it" if is_unreachable else self._explain_missing()
             raise ProtocolError(f"{configuration!r} is not in the graph: {reason}")
         return vector
-
-
-def parse_progress(progress: bool | Progress) -> Progress | None:
-    """Validate the `progress` argument of a search, and return the function to call, if any."""
-    is_valid = isinstance(progress, bool) or callable(progress)
-    require(is_valid, "progress must be a bool or a function of (found, remaining)", progress)
-    if isinstance(progress, bool):
-        return _print_progress if progress else None
-    return progress
-
-
-def _print_progress(found: int, remaining: int) -> None:
-    print(f"{found:,} configurations, {remaining:,} to go", file=sys.stderr)

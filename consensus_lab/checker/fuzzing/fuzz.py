@@ -8,7 +8,7 @@ executor can run in parallel. `schedulers` draws a schedule, `batches` checks a 
 process, and `shrinking` makes a counterexample shorter.
 """
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, NamedTuple
@@ -25,6 +25,7 @@ from consensus_lab.checker.fuzzing.shrinking import shrink
 from consensus_lab.checker.results import Report, ReportDisplayMixin, Result, build_interrupt
 from consensus_lab.checker.search.deadline import Deadline
 from consensus_lab.checker.search.limits import GRACE_FACTOR, collect_less_garbage
+from consensus_lab.checker.search.progress import Progress, track_progress
 from consensus_lab.checker.vacuity import describe_unused_handlers, explain_vacuity
 from consensus_lab.model.errors import HandlerError, ProtocolError, as_tuple, hide_library_frames, require, require_seed
 from consensus_lab.model.events import Event
@@ -112,6 +113,7 @@ def fuzz(
     schedules: int | None = None,
     max_events: int | None = None,
     executor: "Executor | None" = None,
+    progress: bool | Callable[[int, int | None], object] = False,
 ) -> FuzzResult:
     """Search random schedules for a property violation.
 
@@ -136,6 +138,9 @@ def fuzz(
         Checks schedules in up to 16 other processes, for example a process pool or Dask's ``Client.get_executor()``.
         Code from a notebook or script is copied to the workers, but they must have the same version of every module
         that it imports. Threads give no speedup. By default the search runs in the calling thread.
+    progress : bool or callable
+        If True, show a tqdm progress bar, or without `schedules`, a running count. A callable instead receives the
+        number of schedules checked, and the number left or None.
 
     Returns
     -------
@@ -166,7 +171,7 @@ def fuzz(
     is_length = max_events is None or (type(max_events) is int and max_events > 0)
     require(is_length, "max_events must be a positive integer or None", max_events)
     batch = Batch(system, properties, seed, max_events=max_events, has_long_schedules=True)
-    result, coverage = _search_with_errors(batch, seconds, schedules, executor)
+    result, coverage = _search_with_errors(batch, seconds, schedules, executor, progress)
     if result.run is None:
         _require_tested(batch, coverage, result.limits, seconds)
     return result
@@ -182,24 +187,28 @@ def search_randomly(
 
 @collect_less_garbage()
 def _search_with_errors(
-    batch: Batch, seconds: float, schedules: int | None, executor: "Executor | None" = None
+    batch: Batch,
+    seconds: float,
+    schedules: int | None,
+    executor: "Executor | None" = None,
+    progress: bool | Progress = False,
 ) -> tuple[FuzzResult, Coverage]:
     """Search, and if a handler fails, search again to report that as a violation of Assertion."""
     try:
         with batch.system.memoize():
-            return _search(batch, seconds, schedules, executor)
+            return _search(batch, seconds, schedules, executor, progress)
     except HandlerError:
         system = batch.system.replace(halt_on_error=True)
         batch = replace(batch, system=system, properties=add_assertion(system, batch.properties))
         with system.memoize():
-            result, coverage = _search(batch, seconds, schedules, executor)
+            result, coverage = _search(batch, seconds, schedules, executor, progress)
         if result.run:
             return result, coverage
         raise
 
 
 def _search(
-    batch: Batch, seconds: float, schedules: int | None, executor: "Executor | None"
+    batch: Batch, seconds: float, schedules: int | None, executor: "Executor | None", progress: bool | Progress
 ) -> tuple[FuzzResult, Coverage]:
     """Search until the first violation or limit. A failed handler raises, unless the system halts on errors."""
     deadline = Deadline(seconds)
@@ -214,13 +223,16 @@ def _search(
 
     coverage = Coverage()
     found = None
+    tracker = track_progress(progress, "schedules", lambda: coverage.schedules, schedules)
     try:
-        with closing(results):  # which cancels the batches that an executor hasn't started
+        with tracker as notify, closing(results):  # Closing cancels the batches that an executor hasn't started.
             for batch_result in results:
                 coverage += batch_result.coverage
                 found = batch_result.counterexample
                 if found is not None:
                     break
+                if notify:
+                    notify(coverage.schedules, None if schedules is None else schedules - coverage.schedules)
     except KeyboardInterrupt:
         raise build_interrupt(_build_result(batch, coverage, is_interrupted=True)) from None
 

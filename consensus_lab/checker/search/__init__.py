@@ -5,5 +5,5 @@
   limits, to find out.
 - `predicates` calls a property once for each *view*, which is a configuration without its messages.
 - `quiescence` finishes a run, so that it is *quiescent*: only faults can still happen.
-- `graph_algorithms`, `deadline` and `limits` are utilities.
+- `graph_algorithms`, `deadline`, `limits` and `progress` are utilities.
 """

@@ -452,7 +452,8 @@ assert len({*again.configurations, *run.configurations}) == len(set(again.config
 def test_progress_leaves_stdout_and_result_unchanged(capsys):
     system = System(MajorityVote, 3, {0: "red", 1: "blue"})
     assert str(explore(system, progress=True)) == str(explore(system))
-    assert capsys.readouterr().out == ""
+    out, err = capsys.readouterr()
+    assert out == "" and "633 configurations" in err
 
 
 @pytest.mark.ci

@@ -294,8 +294,8 @@ def test_dask_gives_the_serial_result_even_if_a_worker_is_killed():
 @pytest.mark.ci
 def test_recipe_works_in_a_notebook_before_and_after_an_edit(tmp_path):
     importlib.import_module("distributed")  # without the development tools, this skips the test
-    page = nbformat.read(BOOK / "deeper" / "checking.ipynb", as_version=4)
-    [recipe] = re.findall(r"```python\n(from distributed.*?)```", "".join(cell.source for cell in page.cells), re.S)
+    page = (BOOK / "how_to" / "use_more_cores.md").read_text(encoding="utf-8")
+    [recipe] = re.findall(r"```python\n(from distributed.*?)```", page, re.S)
     protocol = """
 class Suggest(Message):
     value: str
