@@ -64,8 +64,8 @@ def test_verdict(row, graph):
 @rows_with_properties
 def test_fuzz_finds_violations_but_proves_nothing(row, graph):
     search = partial(fuzz, graph.system, properties=graph.properties, schedules=50, seconds=600)
-    if row.status == "inconclusive" and graph.system.budgets.restarts and not graph.system.budgets.crashes:
-        with pytest.raises(ProtocolError, match="raise crashes"):
+    if row.status == "inconclusive":
+        with pytest.raises(ProtocolError, match=f"  {row.name}: "):
             search()
         return
     report = search().results

@@ -33,7 +33,7 @@ def explain_vacuity(prop: Property, start: Run, has_timers: bool, is_exercised: 
     if has_timers and system.has_default_timeouts:
         return NO_TIMEOUTS
     if not system.proposals and any(map(handles_proposals, system.classes)):
-        if not system.non_fault_events(start.configurations[0]):
+        if not start.configurations[0].list_non_faults():
             return "nothing happens, because nothing is proposed; pass proposals"
         if not is_exercised:
             return f"{prop.vacuous_reason}, and nothing is proposed; pass proposals"

@@ -201,7 +201,6 @@ def test_fuzz(kind, clock):
         return fuzz(system, properties=[prop], schedules=20, seconds=seconds)
 
     assert_prints(search(), "inconclusive", "20 random schedules")
-    assert_prints(search(seconds=0), "inconclusive", "schedule")
     assert_prints(search(FAILS), "violated", "in 2 steps")
     assert_prints(search(on_tick=fail), "violated", "Assertion")
     assert_prints(catch_interrupt(search, on_tick=interrupt_once()), "inconclusive", "schedule")

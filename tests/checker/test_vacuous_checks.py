@@ -2,12 +2,17 @@
 
 import pytest
 
+from consensus_book.exercises import Case, Exercise
 from consensus_lab import (
+    Agreement,
     Message,
     Node,
     ProtocolError,
     System,
+    Termination,
+    Validity,
     always,
+    at_most_one,
     every_step,
     explore,
     fuzz,
@@ -15,6 +20,7 @@ from consensus_lab import (
     sometimes,
     verdict,
 )
+from consensus_lab.protocols import MajorityVote
 
 
 class Update(Message):
@@ -73,3 +79,71 @@ def test_fault_that_needs_a_crash_is_inconclusive_without_one(fault):
 def test_bound_cannot_count_the_messages_of_a_lossy_network():
     with pytest.raises(ProtocolError, match="bound: .*losses=1"):
         explore(SYSTEM.replace(network="lossy"), bound=lambda c: len(c.in_flight) <= 3)
+
+
+class LateTimer(MajorityVote):
+    def decide(self, value):
+        super().decide(value)
+        self.set_timer("late")
+
+    def timeout(self, name):
+        self.decide("green")
+
+
+class NeverDecides(Node):
+    def propose(self, value):
+        self.set_timer("tick")
+
+    def timeout(self, name):
+        self.set_timer("tick")
+
+
+ANYTHING = always(lambda c: len(c.decisions) <= 2, "P")
+# A protocol, a property, the system's options, and part of the reason that every check must give.
+EMPTY_CHECKS = {
+    "no agreement": (NeverDecides, Agreement(), {"timeouts": None}, "no node ever decides"),
+    "no validity": (NeverDecides, Validity(), {"timeouts": 0}, "no node ever decides"),
+    "no decider": (NeverResends, Termination(), {}, "no node is required to decide"),
+    "no match": (NeverResends, at_most_one(lambda node: node.value == "rde", "P"), {}, "no node ever satisfies"),
+    "no trigger": (NeverResends, leads_to(lambda c: c[0].value == "rde", agree, "P"), {}, "trigger never occurs"),
+    "no witness": (NeverResends, sometimes(lambda c: c[0].value == "rde", "P"), {}, "never"),
+    "no end": (NeverDecides, Termination(), {"timeouts": 2}, "timeouts"),
+    "no response": (NeverDecides, leads_to(lambda c: True, lambda c: c.decisions, "P"), {"timeouts": 2}, "timeouts"),
+    "no crash": (MajorityVote, ANYTHING, {"restarts": 1}, "raise crashes"),
+    "no proposal": (MajorityVote, ANYTHING, {"proposals": {}, "crashes": 1}, "nothing is proposed"),
+    "no timeout": (LateTimer, Agreement(), {}, "timers never fired"),
+}
+# These checks supply what the system leaves out, so they do test the property.
+SUPPLIED = {
+    ("no proposal", "verdict"): "holds",
+    ("no timeout", "verdict"): "violated",
+    ("no timeout", "Check"): "violated",
+}
+
+
+@pytest.mark.parametrize("check", ["explore", "fuzz", "verdict", "Check"])
+@pytest.mark.parametrize("name", EMPTY_CHECKS)
+def test_empty_check_does_not_pass(name, check):
+    protocol, prop, options, reason = EMPTY_CHECKS[name]
+    options = {"n": 2, "proposals": {0: "red"}, "crashes": 0} | options
+    match check:
+        case "fuzz":
+            with pytest.raises(ProtocolError, match=f"  {prop.name}: .*{reason}"):
+                fuzz(System(protocol, **options), properties=[prop], schedules=20, seconds=600)
+            return
+        case "explore":
+            report = explore(System(protocol, **options), properties=[prop]).results
+        case "verdict":
+            report = verdict(protocol, properties=[prop], **options)
+        case "Check":
+            options["proposals"] = tuple(options["proposals"].items())
+            outcome = Exercise("empty", "", "", "", (Case(properties=(prop,), sometimes=(), **options),)).check(
+                protocol
+            )
+            assert not outcome.passed
+            report = outcome.results
+    result = report[prop.name]
+    if (name, check) in SUPPLIED:
+        assert result.status == SUPPLIED[name, check]
+    else:
+        assert not result and result.run is None and reason in result.reason

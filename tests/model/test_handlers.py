@@ -245,4 +245,4 @@ def test_verdict_checks_decisions_of_nodes_that_need_not_decide():
 
     properties = [always(lambda c: True, name="true")]
     assert list(verdict(Hasty, 2, properties=properties).counterexamples) == ["Agreement"]
-    assert verdict(Quiet, 2, properties=properties).headline == "true holds"
+    assert verdict(Quiet, 2, properties=properties).headline == "“true” holds"

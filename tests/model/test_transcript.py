@@ -185,7 +185,7 @@ def test_run_that_violates_several_properties_is_printed_once(check):
     properties = [never(lambda c: c[0].store, name="Stored"), never(lambda c: len(c[0].store) == 1, name="One")]
     text = check(properties).results.transcript()
     assert text.count("C proposes go") == 1
-    assert "Stored is violated at step 4" in text and "One is violated at step 4" in text
+    assert "“Stored” is violated at step 4" in text and "“One” is violated at step 4" in text
 
 
 def test_counterexample_that_starts_another_is_printed_as_part_of_it():
@@ -193,15 +193,15 @@ def test_counterexample_that_starts_another_is_printed_as_part_of_it():
     text = explore(SYSTEM, properties=properties).results.transcript()
     assert text.count("C proposes go") == 1
     assert [line.split(":")[0] for line in text.splitlines()[-2:]] == [
-        "Heard is violated at step 2",
-        "Stored is violated at step 4",
+        "“Heard” is violated at step 2",
+        "“Stored” is violated at step 4",
     ]
 
 
 def test_different_counterexamples_are_all_printed():
     properties = [never(lambda c, i=i: c.crashed == {i}, name=f"Crash{i}") for i in (0, 1)]
     text = explore(SYSTEM.replace(crashes=1), properties=properties).results.transcript()
-    assert "A crashes\nCrash0 is violated" in text and "B crashes\nCrash1 is violated" in text
+    assert "A crashes\n“Crash0” is violated" in text and "B crashes\n“Crash1” is violated" in text
 
 
 def test_dict_is_printed_in_the_order_that_a_handler_sees():

@@ -82,7 +82,7 @@ class FuzzResult(ReportDisplayMixin):
     property: str | None
     schedules: int
     events: int
-    seed: int
+    seed: int | str
     original_length: int | None = None
     interrupted: bool = False
     cut_off: int = field(default=0, kw_only=True)
@@ -274,7 +274,7 @@ def _build_result(
         property=None,
         schedules=coverage.schedules,
         events=coverage.events,
-        seed=int(batch.seed),
+        seed=batch.seed,
         interrupted=is_interrupted,
         cut_off=coverage.cut_off,
         system=batch.system,

@@ -149,7 +149,7 @@ def test_timers_require_explicit_budget():
 def test_counterexample_reports_only_its_property():
     graph = explore(System([Door, Guest, Guest]), properties=[MutualExclusion(), Termination()])
     run = graph.violations["MutualExclusion"]
-    assert str(run).splitlines()[-1] == "MutualExclusion is violated at step 2: two are inside"
+    assert str(run).splitlines()[-1] == "“MutualExclusion” is violated at step 2: two are inside"
     assert set(run.violations) == set(run.rewind(2).violations) == {"MutualExclusion"}
     split = explore(System(TieBreakVote, 3, PROPOSALS, timeouts=None), properties=[Agreement()]).violations["Agreement"]
     assert set(split.violations) == {"Agreement"}

@@ -14,12 +14,13 @@ import nbformat
 import pytest
 from nbclient import NotebookClient
 
-from consensus_lab import Agreement, Message, Node, ProtocolError, System, always, fuzz, never
+from consensus_lab import Agreement, Message, Node, ProtocolError, System, always, fuzz, never, sometimes
 from consensus_lab.checker.fuzzing import workers
 from consensus_lab.protocols import MajorityVote, Raft, Synod
 from consensus_lab.protocols.paxos import within
 from consensus_lab.protocols.raft.history import with_history
 from consensus_lab.protocols.raft.properties import FIGURE_3
+from tests.checker.fuzzing.workloads import LINEARIZABLE, Stonewaller, build_workload
 from tools.notebooks import BOOK
 
 PROPOSALS = {0: "red", 1: "blue"}
@@ -95,7 +96,11 @@ def build_cases():
         (System(Voter(quorum=2), 3, PROPOSALS), [Agreement()], True),
         (System(Voter(quorum=3), 3, PROPOSALS), [never(lambda c: len(c.nodes(Voter(quorum=3))) != 3)], False),
         (System(MajorityVote, 3, PROPOSALS), [never(lambda c: "blue" in c.decisions.values())], True),
-        (System(within(Synod, 1), 3, PROPOSALS, **lossy), [Agreement()], False),
+        (
+            System(within(Synod, 1), 3, PROPOSALS, **lossy),
+            [Agreement(), sometimes(lambda c: len(c.decisions) == 3)],
+            False,
+        ),
         (System(with_history(Raft), 3, PROPOSALS, timeouts=2), FIGURE_3, False),
     ]
 
@@ -104,7 +109,23 @@ def check_cases(executor):
     for system, properties, is_violated in build_cases():
         serial = fuzz(system, properties=properties, **LIMITS)
         assert bool(serial.run) == is_violated
-        assert fuzz(system, properties=properties, executor=executor, **LIMITS) == serial
+        parallel = fuzz(system, properties=properties, executor=executor, **LIMITS)
+        assert parallel == serial and str(parallel) == str(serial)
+
+
+def check_errors(executor):
+    for system, prop in [
+        (System(Synod, 3, PROPOSALS), Agreement()),
+        (System(Voter(quorum=3), 3, PROPOSALS), Agreement()),
+        (System(MajorityVote, 3, PROPOSALS), sometimes(lambda c: "green" in c.decisions.values())),
+        (build_workload(3, Stonewaller), LINEARIZABLE),
+    ]:
+        messages = set()
+        for where in None, executor:
+            with pytest.raises(ProtocolError, match="no schedule put") as error:
+                fuzz(system, properties=[prop], executor=where, schedules=35, seconds=600)
+            messages.add(str(error.value))
+        assert len(messages) == 1
 
 
 def start_pool(size=1):
@@ -284,6 +305,7 @@ def test_dask_gives_the_serial_result_even_if_a_worker_is_killed():
         with cluster.get_client() as client:
             executor = client.get_executor()
             check_cases(executor)
+            check_errors(executor)
             victim = min(client.run(os.getpid).values())
             system = System(Synod, 3, PROPOSALS, timeouts=2)
             options = {"properties": [Agreement()], "schedules": 1_000, "seconds": 600}

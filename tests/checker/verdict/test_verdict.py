@@ -213,7 +213,7 @@ def test_verdict_requires_deciders_or_properties():
 def test_verdict_checks_custom_properties_without_deciders():
     failing, passing = (verdict(NO_DECIDERS, properties=[AtMost(limit)]) for limit in (1, 2))
     assert list(failing.counterexamples) == ["AtMost"] and "2 are inside" in str(failing)
-    assert passing.headline == "AtMost holds"
+    assert passing.headline == "“AtMost” holds"
 
 
 @pytest.mark.ci

@@ -146,7 +146,7 @@ def test_custom_property_appears_in_scene():
 
     data = build_scene(simulate(System(MajorityVote, 2, {0: "red"}), seed=1), properties=[*CONSENSUS, Hurry()])
     assert data["properties"][-1] | {"sign": "bang", "violated": 1} == data["properties"][-1]
-    assert data["steps"][0]["caption"].endswith("Hurry is violated: A has voted.")
+    assert data["steps"][0]["caption"].endswith("“Hurry” is violated: A has voted.")
 
 
 def test_valency_changes_are_listed():

@@ -83,7 +83,7 @@ def test_suggestion_that_passes_says_why(name):
 def test_an_edit_gets_the_same_answer_as_from_explore(edit):
     result, code = check_listing(*edit), edit_listing(*edit)
     assert_answer(result, *ANSWERS[edit])
-    statuses = {about.partition(" (complete")[0]: status for status, about in result.get("lines", ())}
+    statuses = {re.split(r"; | \(complete", about)[0]: status for status, about in result.get("lines", ())}
     unmet = [item for item in LISTINGS[edit[0]].requirements if statuses.get(item.about) != "holds"]
     if result["kind"] == "error":
         assert not statuses and any(explore_plainly(edit[0], code, item) == "error" for item in unmet)
