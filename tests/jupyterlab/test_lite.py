@@ -132,6 +132,32 @@ def test_introduction_runs_and_stage_forks(lite):
     lite.wait_for_function(f"{NOTEBOOK}?.sessionContext", polling=POLL_INTERVAL_MS)
 
 
+SEARCHES = """
+from consensus_lab import System, explore, fuzz
+from consensus_lab.protocols import MajorityVote
+
+system = System(MajorityVote, 3, {0: "red", 1: "blue"})
+graph = explore(system, progress=True)
+found = fuzz(system, schedules=60, seconds=600, progress=True)
+"""
+RUN_IN_NEW_CELL = f"""async source => {{
+    const {{ content }} = {NOTEBOOK};
+    content.model.sharedModel.insertCell(0, {{ cell_type: "code", source }});
+    content.activeCellIndex = 0;
+    await content.scrollToItem(0);
+    await jupyterapp.commands.execute("notebook:run-cell");
+    return content.model.cells.get(0).toJSON().outputs.map(output => output.output_type);
+}}"""
+
+
+def test_progress_bars_need_no_threads(lite):
+    for _ in range(2):
+        assert lite.evaluate(RUN_IN_NEW_CELL, SEARCHES) == ["display_data", "display_data"]
+        lite.get_by_text("60/60").wait_for()
+        lite.locator(".widget-html", has_text="633").wait_for()
+        lite.evaluate(f"{NOTEBOOK}.content.model.sharedModel.deleteCell(0)")
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("chapter", CHAPTERS)
 def test_every_cell_runs(lite, chapter):

@@ -7,6 +7,7 @@ read in order, which makes the first counterexample the same with any number of 
 from __future__ import annotations
 
 import random
+from collections import Counter
 from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -20,7 +21,7 @@ from consensus_lab.checker.search.deadline import Deadline
 from consensus_lab.checker.search.predicates import Predicate, create_test
 from consensus_lab.checker.search.quiescence import stall
 from consensus_lab.checker.vacuity import Handler
-from consensus_lab.model.events import Event, Propose
+from consensus_lab.model.events import Crash, Drop, Event, Propose
 from consensus_lab.model.properties.definitions import Property, evaluate
 from consensus_lab.model.properties.fairness import omit_delivered
 from consensus_lab.model.properties.temporal import LeadsTo
@@ -32,7 +33,7 @@ LEADER_INTERVAL = 3  # every third schedule comes from a LeaderScheduler
 LONG_INTERVAL = 10  # every tenth schedule is *long*: a CalmScheduler continues it
 DEFAULT_MAX_EVENTS = 2_000  # per schedule
 PATIENCE = 3  # timeouts; see `CalmScheduler`
-PATIENT_INTERVAL = 200  # one schedule in this many has unlimited patience, which is costly if timers never stop
+PATIENT_INTERVAL = 500  # one schedule in this many has unlimited patience, which is costly if timers never stop
 FIRST_PATIENT = 90
 
 
@@ -69,8 +70,8 @@ class Coverage:
     events: int = 0
     cut_off: int = 0  # the number of schedules that could have continued
     has_timers: bool = False  # whether any node armed a timer
-    has_finished: bool = False  # whether a schedule ended with every proposal made and every operation answered
-    has_overrun: bool = False  # whether even a long schedule was cut off with an operation pending
+    has_finished: bool = False  # whether a schedule took the clients' operations as far as they can go
+    has_overrun: bool = False  # whether a schedule was cut off with an operation pending
     handlers: frozenset[Handler] = frozenset()  # those that were called
     exercised: frozenset[str] = frozenset()  # the properties whose premise occurred
     tested: Mapping[str, int] = field(default_factory=dict)  # the first schedule that could judge each of those
@@ -173,14 +174,16 @@ def _measure_coverage(scheduler: RandomScheduler, number: int, premises: Sequenc
                 tested[premise.prop.name] = number
     is_cut_off = scheduler.can_continue()
     is_waiting = bool(list_waiting_clients(scheduler.last))
-    proposal_count = sum(isinstance(event, Propose) for event in scheduler.events)
+    kinds = Counter(map(type, scheduler.events))
+    is_answered = not is_waiting and kinds[Propose] == len(scheduler.system.proposals)
+    has_run_out = isinstance(scheduler, CalmScheduler) and not (is_cut_off or kinds[Crash] or kinds[Drop])
     return Coverage(
         schedules=1,
         events=len(scheduler.events),
         cut_off=int(is_cut_off),
         has_timers=any(local.snapshot.timers for local in states),
-        has_finished=not is_waiting and proposal_count == len(scheduler.system.proposals),
-        has_overrun=is_waiting and is_cut_off and isinstance(scheduler, CalmScheduler),
+        has_finished=is_answered or has_run_out,
+        has_overrun=is_waiting and is_cut_off,
         handlers=frozenset((reaction.local.node, name) for reaction in reactions for name in reaction.handlers),
         exercised=frozenset(exercised),
         tested=tested,

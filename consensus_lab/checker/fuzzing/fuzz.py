@@ -266,6 +266,8 @@ def _build_result(
         if limits:
             proof = "" if prop.needs_history else ", or use explore for a proof"
             reason += f"; raise {' and '.join(limits)}{proof}"
+            if prop.eventual and coverage.has_timers and batch.system.budgets.timeouts:
+                reason += "; a run that uses up its timeouts can't violate this, so set timeouts=None"
         rows.append(Result(prop.name, "inconclusive", batch.system, reason))
     size = _describe_coverage(batch, coverage)
     notes = describe_unused_handlers(batch.system, coverage.handlers) if limits else ()
@@ -324,8 +326,8 @@ def _explain_untested(prop: Property, batch: Batch, coverage: Coverage) -> str:
         reasons.append("what it waits for never happens before a schedule is cut off or uses up its timeouts")
     if coverage.has_overrun and not coverage.has_finished and batch.max_events is None:
         reasons.append(
-            "even the longest schedules were cut off with a client's operation pending; if the clients need more than "
-            f"{batch.length_limit:,} events, or never finish, set max_events"
+            "no schedule finished the clients' work, and some were cut off with an operation pending; if it takes more "
+            f"than {batch.length_limit:,} events, or never ends, set max_events"
         )
     return "; ".join(reasons)
 

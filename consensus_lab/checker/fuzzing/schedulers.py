@@ -416,8 +416,9 @@ class CalmScheduler(RandomScheduler):
         self._patience = patience
         self._idle_timeouts = 0
         crash_step = len(self.events) + self._rng.randrange(self._rng.choice((max(LENGTHS), max_events)))
+        crash_steps = frozenset({crash_step} if self._rng.random() < HAS_CRASHES else ())
         self._params = replace(
-            self._params, strategy="random", loss_rate=0.0, loss_steps=frozenset(), crash_steps=frozenset({crash_step})
+            self._params, strategy="random", loss_rate=0.0, loss_steps=frozenset(), crash_steps=crash_steps
         )
 
     def _pick_event(self) -> Event | None:

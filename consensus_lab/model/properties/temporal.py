@@ -359,7 +359,7 @@ def leads_to(trigger: Condition, response: Condition, name: str | None = None) -
     Returns
     -------
     Property
-        A property for `explore`, `fuzz` or `verdict`. `fuzz` finds only counterexamples that terminate.
+        A property for `explore`, `fuzz` or `verdict`. `fuzz` finds only runs that get stuck or repeat exactly.
 
     Examples
     --------

@@ -48,9 +48,9 @@ class Sleeper(Node):
         self.is_awake = True
 
 
-def check_sleeper(**options):
+def check_sleeper(protocol=Sleeper, **options):
     case = Case(**{"proposals": (), "properties": (), "sometimes": ()} | options)
-    return Exercise("sleep", "", "", "Sleeper", (case,)).check(Sleeper)
+    return Exercise("sleep", "", "", "Sleeper", (case,)).check(protocol)
 
 
 ALL_WAKE = sometimes(lambda c: all(node.is_awake for node in c), "everybody wakes")
@@ -62,6 +62,24 @@ NONE_WAKE = always(lambda c: not any(node.is_awake for node in c), "Quiet")
 def test_every_node_can_time_out(n, description):
     outcome = check_sleeper(n=n, sometimes=(ALL_WAKE,), description=description)
     assert outcome.passed and f"at most {n} timeouts" in repr(outcome)
+
+
+def test_default_limit_is_raised_for_code_that_gives_up_late():
+    class Snoozer(Sleeper):
+        alarms: int = 0
+
+        def timeout(self, name):
+            self.alarms += 1
+            self.is_awake = self.alarms == 8
+            self.start()
+
+    outcome = check_sleeper(Snoozer, properties=(NONE_WAKE,))
+    assert outcome.kind == "violated" and "at most 8 timeouts" in repr(outcome)
+    assert check_sleeper(Snoozer, properties=(NONE_WAKE,), timeouts=3)
+
+
+def test_large_limit_is_stated():
+    assert "at most 9 timeouts" in repr(check_sleeper(sometimes=(ALL_WAKE,), timeouts=9))
 
 
 def test_timers_fire_unless_the_author_turns_them_off():

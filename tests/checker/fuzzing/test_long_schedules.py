@@ -19,7 +19,7 @@ def test_bug_at_the_end_of_a_workload_is_found(faults):
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("faults", [{}, {"network": "lossy"}])
+@pytest.mark.parametrize("faults", [{}, {"network": "lossy"}, {"crashes": 2}, {"losses": 2}])
 def test_unfinished_workload_is_an_error(faults):
     with pytest.raises(ProtocolError, match="Linearizable: .*operation pending.*set max_events"):
         search(build_workload(2, Stonewaller, **faults))

@@ -93,13 +93,14 @@ def to_cell(text: str) -> str:
 
 
 def build_grade(name: PurePosixPath, result: Result, page: str) -> Grade:
-    """Return the row for a submission."""
+    """Return the row for a submission. Its reason is followed by each check that mentions timeouts, with its limit."""
+    limits = [f"{line}." for _, line in result.get("lines", ()) if "timeout" in line]
     return Grade(
         file=to_cell(name.as_posix()),
         verdict=VERDICTS[result["kind"]],
         class_name=to_cell(result.get("class_name", "")),
         headline=to_cell(result["headline"]),
-        why=to_cell(result["why"]),
+        why=to_cell(" ".join([result["why"], *limits])),
         hint=to_cell(result.get("hint", "")),
         page=to_cell(page),
     )

@@ -9,6 +9,7 @@ import sys
 from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from math import inf
 from pathlib import Path
 from types import EllipsisType
 from typing import Any
@@ -16,7 +17,20 @@ from typing import Any
 from consensus_book.grading.grader import Grader
 from consensus_book.grading.outcome import Check, Outcome, Requirement
 from consensus_book.grading.search import CaseSearch, describe_timeouts, sort_counterexamples
-from consensus_lab import Agreement, Configuration, Node, Property, ProtocolError, Run, Sometimes, System, Validity
+from consensus_lab import (
+    Agreement,
+    Assertion,
+    Configuration,
+    Node,
+    Property,
+    ProtocolError,
+    Run,
+    Sometimes,
+    System,
+    Timeout,
+    Validity,
+)
+from consensus_lab.checker.fuzzing.fuzz import search_randomly
 from consensus_lab.model.network import Links
 from consensus_lab.model.node import handles_timeouts, is_protocol
 from consensus_lab.model.properties.definitions import CONSENSUS
@@ -26,6 +40,7 @@ from consensus_lab.protocols import Coordinator
 # The fields of `Case` that are passed to `System` under the same names.
 SYSTEM_OPTIONS = ("network", "links", "crashes", "restarts", "timeouts", "losses", "names")
 SAFETY = (Agreement(), Validity())
+LATE_SCHEDULES = 100  # tried with unlimited timeouts, if a case chooses no limit
 NUMBER_WORDS = ("no", "one", "two", "three", "four", "five", "six")
 
 
@@ -64,7 +79,8 @@ class Case:
         Fault budgets.
     timeouts : int or None, optional
         How many timers may fire in a run, or None for any number. Defaults to `n`, which is enough for one at each
-        node. With 0, code that runs on a timeout isn't checked. If the code has timers, the result states the limit.
+        node, or to more if a few random schedules show that the code then becomes unsafe. With 0, code that runs on a
+        timeout isn't checked. If the code has timers, the result states the limit.
     links : collection of (int, int), optional
         The connected (sender, receiver) pairs. Fully connected by default.
     names : tuple of str, optional
@@ -131,7 +147,8 @@ class Case:
         if not names:
             names = [prop.name for prop in self.properties] + (["progress"] if self.sometimes else [])
         text = f"{join_words(names or ['No properties'])}: {self.description or self}"
-        if system and any(map(handles_timeouts, system.classes)):
+        states_limit = not self.description and self.timeouts not in (0, ...)
+        if system and not states_limit and any(map(handles_timeouts, system.classes)):
             text += f"; {describe_timeouts(system.budgets.timeouts)}"
         return text
 
@@ -150,18 +167,34 @@ class Case:
         callable
             Starts or continues the search, given a time limit in seconds and whether to only fuzz.
         """
+        if self.timeouts is ... and (run := self._find_late_violation(self.system(protocol, namespace))):
+            return replace(self, timeouts=_count_timeouts(run), shortcut=lambda _: [run]).start(protocol, namespace)
         search = self._create_search(protocol, namespace)
         may_pile_up = self.timeouts is None and self.network != "lossy"
         if not (may_pile_up and search.is_hopeless()):
             return search.check
         # The code resends on a timer, so there is no end to the copies in flight. Search a finite part, and say which.
-        system = self.description or self
+        system = self.description or replace(self, timeouts=...)  # `describe` adds the limit.
         if self.timeouts_if_resending is None:
             limited = replace(self, description=f"{system}, with one copy of each message in flight at a time")
             return limited._create_search(protocol, namespace, bound=_has_no_copies).check
         description = f"{system}, with a limit because your code resends"
         limited = replace(self, timeouts=self.timeouts_if_resending, description=description)
         return limited._create_search(protocol, namespace).check
+
+    def _find_late_violation(self, system: System) -> Run | None:
+        """Look briefly for an unsafe run that needs more than the default timeouts, as when code gives up retrying."""
+        safety = [prop for prop in self.properties if not (prop.eventual or prop.sometimes)]
+        if system.budgets.timeouts == 0 or not safety or self.opening:
+            return None
+        with suppress(ProtocolError):  # The search reports an error in the submitted code.
+            found = search_randomly(
+                system.replace(timeouts=None), safety, seconds=inf, seed=0, schedules=LATE_SCHEDULES
+            )
+            # A correct handler may raise in such a run, if it doubles its delay each time.
+            if found.run and found.property != Assertion.name and _count_timeouts(found.run) > self.n:
+                return found.run
+        return None
 
     def _create_search(self, protocol: type[Node], namespace: Mapping[str, Any], **options: Any) -> CaseSearch:
         system = self.system(protocol, namespace)
@@ -219,10 +252,14 @@ class Case:
         for count, singular, plural in (
             (self.crashes, "crash", "crashes"),
             (self.restarts, "restart", "restarts"),
+            (0 if self.timeouts is ... else self.timeouts, "timeout", "timeouts"),
             (self.losses, "lost message", "lost messages"),
         ):
             if count:
-                budgets.append(f"at most {NUMBER_WORDS[count]} {singular if count == 1 else plural}")
+                number = NUMBER_WORDS[count] if count < len(NUMBER_WORDS) else count
+                budgets.append(f"at most {number} {singular if count == 1 else plural}")
+        if self.timeouts is None:
+            budgets.append("unlimited timeouts")
         return budgets or ["no faults"]
 
 
@@ -352,6 +389,10 @@ class Exercise:
         if namespace is None and protocol.__module__ in sys.modules:
             namespace = vars(sys.modules[protocol.__module__])
         return self.create_grader(protocol, namespace).grade()
+
+
+def _count_timeouts(run: Run) -> int:
+    return sum(isinstance(event, Timeout) for event in run.events)
 
 
 def _has_no_copies(configuration: Configuration) -> bool:

@@ -18,7 +18,7 @@ from consensus_book.grading.exercise import SYSTEM_OPTIONS, Case
 from consensus_book.grading.grader import Grader
 from consensus_book.grading.handler_errors import explain_handler_error
 from consensus_book.grading.outcome import Check, Outcome, Requirement
-from consensus_book.grading.search import CaseSearch, describe_timeouts, select_runs, sort_counterexamples
+from consensus_book.grading.search import CaseSearch, select_runs, sort_counterexamples
 from consensus_book.printed import read_printed
 from consensus_lab import Configuration, Node, Property, ProtocolError, Report, StateGraph, Termination, verdict
 from consensus_lab.checker.results import Status
@@ -187,8 +187,8 @@ class ChosenSystem:
     def _describe_search(self, search: CaseSearch, protocol: type[Node]) -> str:
         """Say what the system is, how much of it was searched, and what it can decide."""
         text = str(self.case)
-        if handles_timeouts(protocol):
-            text += f", {describe_timeouts(search.system.budgets.timeouts)}"
+        if handles_timeouts(protocol) and self.case.timeouts == 0:
+            text += ", no timeouts"
         if search.graph.complete:
             text += f"; {search.results.coverage}."
             if protocol.decides:

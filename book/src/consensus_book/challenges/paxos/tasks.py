@@ -63,7 +63,7 @@ SEARCHES = (
         restarts=1,
         properties=SAFETY,
         sometimes=(),
-        description="3 nodes, two proposers that can only reach C, a lossy network and one restart",
+        description="3 nodes, two proposers that can only reach C, a lossy network, one timeout and one restart",
     ),
 )
 # These replace `SEARCHES` when the reader writes all of Paxos. Without the base classes of `scaffolding`, nodes may
@@ -86,7 +86,7 @@ SMALL_SEARCHES = (
         timeouts=1,
         properties=SAFETY,
         sometimes=(),
-        description="3 nodes, two proposers that can only reach C, and messages in order",
+        description="3 nodes, two proposers that can only reach C, messages in order and one timeout",
     ),
 )
 HINTS = {
@@ -189,7 +189,7 @@ flexible_quorums = Exercise(
             timeouts=0,
             properties=SAFETY,
             sometimes=(),
-            description="4 nodes, two proposers and a lossy network",
+            description="4 nodes, two proposers, a lossy network and no retries",
         ),
         require(
             "Agreement and Validity: up to three proposers and every kind of fault ({} random schedules)",

@@ -9,7 +9,6 @@ from typing import Literal, TypedDict
 
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, Draft, find_fixes
 from consensus_book.grading.exercise import Case
-from consensus_book.grading.search import describe_timeouts
 from consensus_lab import ProtocolError
 from consensus_lab.model.values.text import format_count
 from consensus_lab.widgets.requests.dispatch import Context, Request, handler
@@ -82,8 +81,6 @@ def summarize_draft(draft: Draft) -> DraftSummary:
 def describe_bounds(draft: Draft) -> str:
     """Describe the system in which a draft is checked."""
     system = str(Case(n=draft.n, **draft.options))
-    if "timeouts" in draft.options:
-        system += f", {describe_timeouts(draft.options['timeouts'])}"
     if not draft.rounds:
         return system
     return f"{system}, {format_count(draft.rounds, 'ballot')} per node"
