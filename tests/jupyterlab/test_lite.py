@@ -146,15 +146,15 @@ RUN_IN_NEW_CELL = f"""async source => {{
     content.activeCellIndex = 0;
     await content.scrollToItem(0);
     await jupyterapp.commands.execute("notebook:run-cell");
-    return content.model.cells.get(0).toJSON().outputs.map(output => output.output_type);
+    return JSON.stringify(content.model.cells.get(0).toJSON().outputs);
 }}"""
 
 
 def test_progress_bars_need_no_threads(lite):
     for _ in range(2):
-        assert lite.evaluate(RUN_IN_NEW_CELL, SEARCHES) == ["display_data", "display_data"]
+        outputs = lite.evaluate(RUN_IN_NEW_CELL, SEARCHES)
+        assert "633 configurations" in outputs and "Warning" not in outputs
         lite.get_by_text("60/60").wait_for()
-        lite.locator(".widget-html", has_text="633").wait_for()
         lite.evaluate(f"{NOTEBOOK}.content.model.sharedModel.deleteCell(0)")
 
 
