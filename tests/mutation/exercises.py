@@ -24,7 +24,8 @@ from typing import Any
 
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.submission import SubmissionError, find_last_protocol, load_submission
-from consensus_lab import Node, Property, ProtocolError, explore, fuzz
+from consensus_lab import Node, Property, ProtocolError, explore
+from consensus_lab.checker.fuzzing.fuzz import search_randomly
 from tests.book_package.grading.answers import read_solution
 from tests.mutation.mutants import REMOVED
 from tests.mutation.operators import mutate
@@ -97,7 +98,8 @@ def search_offline(name: str, solution: str, target: Target, seconds: float) -> 
     for case in target.cases:
         system, safety = case.system(protocol, namespace), list(filter(_is_safety_property, case.properties))
         try:
-            found = fuzz(system, properties=safety, seconds=FUZZ_FRACTION * seconds).results if safety else None
+            limits = {"seconds": FUZZ_FRACTION * seconds, "schedules": None}
+            found = search_randomly(system, safety, seed=0, **limits).results if safety else None
             if found is None or not found.counterexamples:
                 found = explore(
                     system, properties=case.properties, seconds=(1 - FUZZ_FRACTION) * seconds, max_states=MAX_STATES,

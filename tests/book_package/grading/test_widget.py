@@ -60,7 +60,10 @@ def test_pass_reports_bounds_and_state_counts():
     protocol = find_last_protocol(load_submission(FIXED))
     count = len(explore(System(protocol, 3, {0: "shipped", 1: "canceled"}, timeouts=0)))
     about = "3 nodes, no move"
-    assert result["lines"][0] == ("holds", f"{CHECKED}: {about}; no timeouts (complete search of {count} configurations)")
+    assert result["lines"][0] == (
+        "holds",
+        f"{CHECKED}: {about}; no timeouts (complete search of {count} configurations)",
+    )
     assert [status for status, _ in result["lines"]] == ["holds"] * len(CATALOG["hand_over"].cases)
 
 
