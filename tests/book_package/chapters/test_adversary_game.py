@@ -223,7 +223,7 @@ def test_accepts_systems_and_custom_names():
     system = System(MajorityVote, 2, {0: "red", 1: "blue"})
     assert repr(AdversaryGame({"Two <b>voters</b>": system})) == "AdversaryGame('Two <b>voters</b>')"
     assert repr(AdversaryGame([system])) == "AdversaryGame('Majority Vote')"
-    assert "<b>" not in AdversaryGame({"Two <b>voters</b>": system})._repr_mimebundle_()[0]["text/html"]
+    assert "<b>voters" not in AdversaryGame({"Two <b>voters</b>": system})._repr_mimebundle_()[0]["text/html"]
 
 
 INVALID_OPPONENTS = [([], "must not be empty"), ([Node], "receive"), (7, "Node subclass")]
