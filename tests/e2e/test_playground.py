@@ -25,7 +25,7 @@ def test_custom_protocol_can_be_checked(site, new_page, axe):
     assert get_headline(page) == 'Agreement, Termination and “never c[0].decided == "red"” are violated'
     assert 'c[0].decided == "red" is true' in page.locator(".cl-lines").inner_text()
     options = page.get_by_label("Run", exact=True).locator("option").all_inner_texts()
-    assert options == ["Termination is violated", "Agreement is violated", 'never c[0].decided == "red" is violated']
+    assert options == ["Termination is violated", "Agreement is violated", '“never c[0].decided == "red"” is violated']
     assert_accessible(page, axe, within=".cl-exercise")
 
     page.get_by_label("Start from").select_option(index=0)
