@@ -98,7 +98,7 @@ def test_correct_code_shows_what_was_checked_and_a_run(chapter):
     editor = open_editor(chapter, "TakesOver")
     check(editor)
     assert editor.locator(".cl-result").get_attribute("data-kind") == "holds"
-    lines = [f"{item.about} (complete search of" for item in LISTINGS["TakesOver"].requirements]
+    lines = [f"{item.about}; at most 1 timeout (complete search of" for item in LISTINGS["TakesOver"].requirements]
     expect(editor.locator(".cl-lines li")).to_have_count(len(lines))
     expect(editor.locator(".cl-lines li")).to_contain_text(lines)
     editor.locator(".cl-fig").wait_for()
