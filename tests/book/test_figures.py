@@ -8,26 +8,20 @@ import pytest
 from consensus_lab.widgets.payloads import get_main_scene
 from tests.book.variables import PAGES, read_cells, read_payloads
 
-INVITATION = re.compile(r"(\?|\? (Take a guess|Think about)[^\n]*)$")
 HEADING = re.compile(r"^#+ ", re.MULTILINE)
-# The sentence above each of these only leads into it, and doesn't ask the reader to stop and guess.
-ANSWERS_THE_TEXT = {"C crashed", "Chosen, but never decided", "Two proposers", "A faulty proposer"}
 
 
 @pytest.mark.parametrize("page", PAGES)
-def test_figure_has_a_cliffhanger_exactly_if_a_question_comes_before_it(page):
+def test_figure_has_a_cliffhanger_exactly_if_it_is_under_a_prediction(page):
     is_below_prediction = False
-    text = ""
     for cell in read_cells(page):
         if cell.cell_type == "markdown":
-            text = cell.source
-            is_below_prediction = is_below_prediction and not HEADING.search(text)
+            is_below_prediction = is_below_prediction and not HEADING.search(cell.source)
         elif "Predict(" in cell.source:
             is_below_prediction = True
         for figure in read_payloads([cell], "figure"):
             title = figure["entries"][0]["title"]
-            is_invited = bool(INVITATION.search(text)) and title not in ANSWERS_THE_TEXT
-            assert (figure["cliffhanger"] is not None) == (is_below_prediction or is_invited), title
+            assert (figure["cliffhanger"] is not None) == is_below_prediction, title
 
 
 def test_voter_is_seen_to_take_the_first_request_and_ignore_the_second():
