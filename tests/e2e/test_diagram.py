@@ -165,3 +165,33 @@ def test_figure_gives_raft_s_messages_short_labels(show, view):
     run = script.settle().propose(0, Put("x", 1)).settle().fire(0, "heartbeat").run
     page = show(Figure(run, view=view, moments=[("end", "A heartbeat.", ["A -> B AppendEntries"])]))
     expect(page.locator(".as-pill:visible")).to_have_text(re.compile(r"^heartbeat\s*T1$"))
+
+
+def test_label_names_the_previous_entry_if_the_caption_is_about_it(show):
+    script = RaftScript(Raft, "ABC")
+    script.elect(A, B, C)
+    run = script.settle().propose(A, Put("x", 1)).settle().fire(A, "heartbeat").run
+    page = show(Figure(run, moments=[("end", "A names entry 1.", ["A.log[1]", "A -> B AppendEntries"])]))
+    expect(page.locator(".as-pill:visible")).to_have_text(re.compile(r"^heartbeat\s*T1\s*after\s*#1$"))
+
+
+def test_both_panes_show_only_the_timer_that_fires_in_one(show):
+    system = System(RotatingCoordinator, 3, timeouts=None)
+    race = Script(system).propose(A, "red").propose(B, "blue").propose(C, "red").deliver(C, B).run
+    runs = {"Request": Script(race).deliver(B, C).run, "Timer": Script(race).fire(C, "retry").run}
+    page = show(Figure(runs, still=0, moments=[(len(race), "They race."), ("end", "One wins.")]))
+    for side in 0, 1:
+        expect(page.locator(".cl-pane").nth(side).locator(".timer")).to_have_attribute("data-timer", str(C))
+
+
+def test_crash_ends_a_leader_s_badge_and_is_not_giving_up(show):
+    script = RaftScript(Raft, "ABC")
+    script.elect(A, B, C)
+    moments = [(len(script.run), "A leads."), ("end", "The leader and a candidate crash.")]
+    run = script.crash(A).fire(B, "election").crash(B).run
+    page = show(Figure(run, view="ballots", still=0, moments=moments))
+    expect(page.locator(".note .majority")).to_contain_text("A wins term 1")
+    seek(page, 1)
+    expect(page.locator(".note .majority")).to_have_count(0)
+    expect(page.locator(".ballot-name:visible", has_text="crashes")).to_have_count(2)
+    expect(page.locator(".ballot .gave-up")).to_have_count(0)

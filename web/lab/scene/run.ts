@@ -27,7 +27,6 @@ export interface Run extends Omit<Scene, "messages" | "valency">, StepTimes {
   /** The display times at which the run's axis starts and ends. */
   displayStart: number;
   displayEnd: number;
-  hasTimeouts: boolean;
   hasCrashes: boolean;
   /** The state of each node after k steps, by k and then by node. */
   states: NodeState[][];
@@ -75,7 +74,6 @@ export function indexScene(scene: Scene, times: StepTimes = buildTimeline(scene.
     horizon,
     displayStart: displayTimes[0],
     displayEnd: Math.max(displayTimes[stepCount], horizon ?? -Infinity) + TAIL,
-    hasTimeouts: steps.some(({ kind }) => kind === "timeout"),
     hasCrashes: steps.some(({ kind }) => kind === "crash"),
     states: listStates(scene),
     valency: listValencies(scene),
@@ -174,3 +172,7 @@ export function getOutcome({ steps }: Run, { end, fate }: Message, k = Infinity)
 
 /** Return whether a message was lost, ignored or rejected. This has nothing to do with stops. */
 export const isStopped = (outcome: Outcome | null) => outcome !== null && outcome !== "received";
+
+/** Return the node of each step in which a timer fires. */
+export const listTimeouts = ({ steps }: Pick<Scene, "steps">) =>
+  steps.filter(({ kind }) => kind === "timeout").map(({ node }) => node);

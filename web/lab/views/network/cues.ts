@@ -3,9 +3,9 @@
  * changes. Both are redrawn on every frame, for the time on screen `u`, which is during step `k`.
  */
 
-import type { Run } from "../../scene/run.ts";
+import { listTimeouts, type Run } from "../../scene/run.ts";
 import { hasClock, RUN_DOWN, SETTLE, type Timing } from "../../scene/timing.ts";
-import type { NodeState, Timer } from "../../scene/types.ts";
+import type { Timer } from "../../scene/types.ts";
 import { classes, easeOut, isMotionAllowed, ramp, round } from "../../shared/values.ts";
 import type { Box } from "../boxes.ts";
 import { mix } from "../curves.ts";
@@ -40,6 +40,7 @@ export function createTimers(context: Context, board: Board) {
     return { el: g(attrs({ "data-timer": node }), path("spent", outline), arc), arc };
   });
   const el = g();
+  const watched = listWatchedNodes(context);
 
   /**
    * Return how much of the ring a timer has left, from 0 to 1. A timer with a due time follows
@@ -60,7 +61,8 @@ export function createTimers(context: Context, board: Board) {
       const { timers = [] } = state;
       const countdown = countdowns.get(node);
       if (!timers.length) continue;
-      if (!countdown && !isTimerRelevant(context, state)) continue;
+      const isWatched = watched.includes(node) && state.state !== "decided";
+      if (!countdown && !isWatched && !context.isDetailed) continue;
       // An idle timer may fire at any time, but isn't about to. Its ring is faint.
       const isIdle = !countdown && !timers.some((timer) => hasClock(run, timer));
       const remainder = Math.min(...timers.map((timer) => getRemainder(timer, now, countdown)));
@@ -78,11 +80,12 @@ export function createTimers(context: Context, board: Board) {
   return { el, draw };
 }
 
-/** Return whether to show a node's timer even while it isn't about to fire. */
-function isTimerRelevant({ run, isDetailed }: Context, { state }: NodeState) {
-  if (isDetailed) return true;
-  const isScriptedLog = run.logs && run.seed === null; // It would have too many.
-  return run.hasTimeouts && !isScriptedLog && state !== "decided";
+/** Return the nodes whose timers a figure shows even while they aren't about to fire. */
+function listWatchedNodes({ run, timeouts = [] }: Context) {
+  const nodes = [...timeouts, ...listTimeouts(run)];
+  // In a simulation, all the timers race with the one that fires.
+  if (run.seed !== null && nodes.length) return [...run.names.keys()];
+  return run.logs ? [] : nodes; // A scripted log would have too many.
 }
 
 /** Return the simulated time at time u. It stands still around a stop. */

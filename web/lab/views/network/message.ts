@@ -90,11 +90,12 @@ export function createMessage(context: Context, board: Board, message: Message, 
 }
 
 function getPillText(
-  { run, isGame, isDetailed }: Context,
+  { run, timing, isGame, isDetailed }: Context,
   board: Board,
   message: Message,
 ): PillText {
-  if (board.isCramped || (isRaftMessage(message) && !isDetailed)) return abbreviate(message);
+  if (board.isCramped || (isRaftMessage(message) && !isDetailed))
+    return abbreviate(message, timing.stops);
   if (!isGame) return message;
   // In a game, a pill may be far from its route, so it names its receiver.
   const receiver = { word: `→ ${run.names[message.to]}` };

@@ -1,7 +1,7 @@
 /* Short labels for Raft's messages, whose full contents would dwarf the rest of a picture. */
 
-import { isWord } from "../../scene/chips.ts";
-import type { Message } from "../../scene/types.ts";
+import { chipsText, isWord } from "../../scene/chips.ts";
+import type { Chips, Message, Stop } from "../../scene/types.ts";
 import { getField } from "../nodes.ts";
 import type { PillText } from "./board.ts";
 
@@ -9,17 +9,27 @@ export const isRaftMessage = ({ label }: Message) =>
   /^(RequestVote|AppendEntries)(Reply)?$/.test(label);
 
 /** Reduce a message to the entries that it carries, or else to its answer, or else to its name. */
-export function abbreviate(message: Message): PillText {
+export function abbreviate(message: Message, stops: Stop[]): PillText {
   // A message's `value` is the label that colors it, which in Raft is its term. The kinds
   // of message are told apart by their fields, whose values are printed text such as "True".
   const term = message.value ? [message.value] : [];
   const entries = getField(message, "entries");
   const isEmptyList = entries.length > 0 && entries.every(isWord); // It prints as a word.
-  if (isEmptyList) return { label: "heartbeat", content: term };
-  if (entries.length) return { label: "", content: entries };
+  const previous = namePreviousEntry(message, stops);
+  if (isEmptyList) return { label: "heartbeat", content: [...term, ...previous] };
+  if (entries.length) return { label: "", content: [...entries, ...previous] };
   const [vote] = getField(message, "vote_granted");
   if (vote) return { label: vote === "True" ? "vote" : "no vote", content: term };
   const [success] = getField(message, "success");
   if (success) return { label: success === "True" ? "yes" : "no", content: term };
   return { label: message.label, content: term };
+}
+
+/** Name the entry that precedes a message's own, if a caption is about both the message and it. */
+function namePreviousEntry(message: Message, stops: Stop[]): Chips {
+  const index = chipsText(getField(message, "prev_log_index"));
+  const isAboutBoth = ({ focus }: Stop) =>
+    focus?.messages.includes(message.id) &&
+    focus.fields.some(([node, name]) => node === message.from && name === `log[${index}]`);
+  return stops.some(isAboutBoth) ? [{ word: `after #${index}` }] : [];
 }

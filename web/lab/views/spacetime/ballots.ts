@@ -9,7 +9,7 @@
 import { chipsText } from "../../scene/chips.ts";
 import type { Run } from "../../scene/run.ts";
 import type { NodeState, Span } from "../../scene/types.ts";
-import { crossPath, nodeGlyph } from "../glyphs.ts";
+import { nodeGlyph } from "../glyphs.ts";
 import { attrs, g, path, svg, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { createMark, type Item } from "./item.ts";
@@ -80,8 +80,9 @@ const drawBar = (left: number, right: number, y: number) =>
     attrs({ width: Math.max(right - left, 1), height: BAR_HEIGHT }),
   );
 
-const drawCross = (x: number, y: number) =>
-  path("gave-up", crossPath(3.5), { transform: translate(x, y) });
+/** Draw the mark for giving up. It isn't a cross, which means a crash in every view. */
+const drawSlash = (x: number, y: number) =>
+  path("gave-up", "M-3 4L3 -4", { transform: translate(x, y) });
 
 /** List the bar and the name of each ballot of a node. */
 export function listBallots({ run, ruler }: Context, { toX, toY }: Layout, node: number) {
@@ -93,7 +94,7 @@ export function listBallots({ run, ruler }: Context, { toX, toY }: Layout, node:
     const end = toX(run.displayTimes[last] ?? run.displayEnd) - BAR_GAP;
     const hasEnded = last <= run.stepCount;
     const hasWon = hasElections(run) ? !!proposal : run.states[last]?.[node].state === "decided";
-    const hasFailed = hasEnded && !hasWon;
+    const hasGivenUp = hasEnded && !hasWon && run.states[last][node].state !== "crashed";
     const draw = () =>
       svg(
         "g.ballot",
@@ -103,7 +104,7 @@ export function listBallots({ run, ruler }: Context, { toX, toY }: Layout, node:
             attrs({ "data-slot": run.slot(proposal.value) }),
             drawBar(toX(run.displayTimes[proposal.step]), end, y),
           ),
-        hasFailed && drawCross(end - BAR_HEIGHT / 2, y),
+        hasGivenUp && drawSlash(end - BAR_HEIGHT / 2, y),
       );
     items.push({ first, last: first, layer: "arrows", draw });
 
@@ -124,18 +125,37 @@ export function listWins(run: Run) {
   return majorities.filter(({ index }) => index === undefined); // The others commit an entry.
 }
 
+/** Return the latest win as of step k, unless it is an election whose winner no longer leads. */
+export function findCurrentWin(run: Run, k: number) {
+  const win = listWins(run).findLast(({ step }) => step <= k);
+  if (!win || !hasElections(run)) return win;
+  const winner = run.steps[win.step - 1].node;
+  return readField(run.states[k][winner], "role") === "leader" ? win : undefined;
+}
+
+/** List a word beside the cross of each crash. */
+export function listCrashLabels({ run, ruler }: Context, { toX, toY }: Layout) {
+  const maxX = toX(run.displayEnd) - ruler.width("crashes", FONT_SIZE, 400);
+  return run.steps.flatMap(({ kind, node }, index) => {
+    if (kind !== "crash") return [];
+    const x = Math.min(toX(run.displayTimes[index + 1]), maxX);
+    const position = attrs({ x, y: toY(node) + BAR_HEIGHT + 6 });
+    return createMark(index + 1, () => svg("text.ballot-name", position, "crashes"));
+  });
+}
+
 /** Draw the key to the bars, above the diagram. */
 export function drawKey(run: Run, { edge }: Layout) {
   const colors = [0, 1].map((slot) =>
     g(attrs({ "data-slot": slot }), drawBar(10 * slot, 10 * slot + 10, 0)),
   );
   const plain = drawBar(0, 20, 0);
-  const crossed = [drawBar(0, 20, 0), drawCross(13, 0)];
+  const slashed = [drawBar(0, 20, 0), drawSlash(13, 0)];
   const decides = g(attrs({ transform: translate(12, 0) }), nodeGlyph("decided", 0, 6));
   const isRaft = hasElections(run);
   const entries = isRaft
-    ? { candidate: plain, leader: colors, "gives up": crossed }
-    : { "phase 1": plain, "phase 2": colors, "gives up": crossed, decides };
+    ? { candidate: plain, leader: colors, "gives up": slashed }
+    : { "phase 1": plain, "phase 2": colors, "gives up": slashed, decides };
   const spacing = isRaft ? KEY_SPACING.raft : KEY_SPACING.paxos;
   return Object.entries(entries).map(([text, sample], i) =>
     g(

@@ -14,7 +14,7 @@ import { attrs, circle, g, path, svg, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { listConflicts, listDecisiveSteps, listMajorities, listPhases } from "./annotations.ts";
 import { drawArrow, drawShaft, getArrivalTime } from "./arrows.ts";
-import { listBallots, listWins } from "./ballots.ts";
+import { listBallots, listCrashLabels, listWins } from "./ballots.ts";
 import { createMark, type Item } from "./item.ts";
 import type { Layout } from "./layout.ts";
 import { lifelineSpans, timerSpans } from "./spans.ts";
@@ -61,6 +61,7 @@ function listBallotItems(context: Context, layout: Layout) {
     });
     items.push(...listBallots(context, layout, node));
   }
+  items.push(...listCrashLabels(context, layout));
   return [...items, ...listMarks(run, layout, ({ mark }) => MAJOR_MARKS.includes(mark))];
 }
 

@@ -17,7 +17,7 @@ import { getTag } from "../nodes.ts";
 import { attrs, g, svg, translate } from "../svg.ts";
 import { NARROW_WIDTH } from "../view.ts";
 import { drawArrow, traceArrow } from "./arrows.ts";
-import { listWins } from "./ballots.ts";
+import { findCurrentWin } from "./ballots.ts";
 import type { Viewport } from "./layout.ts";
 
 const EVENT_OFFSET = 23; // from a lifeline to the middle of a label
@@ -70,10 +70,10 @@ export function drawLabels(viewport: Viewport) {
   return elements;
 }
 
-/** Label the step at which a value is first chosen, or the latest election is won, under the last lifeline. */
+/** Label the step at which a value is first chosen, or the leader is elected, under the last lifeline. */
 export function drawChoice(viewport: Viewport) {
   const { run, layout, k, left, right } = viewport;
-  const majority = listWins(run).findLast(({ step }) => step <= k);
+  const majority = findCurrentWin(run, k);
   if (!majority) return [];
   const { el, width } = labelMajority(viewport, majority);
   const x = clamp(layout.toX(run.displayTimes[majority.step]), left + width / 2, right - width / 2);
