@@ -9,7 +9,7 @@ from consensus_book.chapters.posttest import POSTTEST
 from consensus_book.chapters.replication.raft_script import RaftScript
 from consensus_book.question_catalog import CHAPTERS
 from consensus_lab import Drop, Partition, System, constant, simulate
-from consensus_lab.protocols import MajorityVote, Raft, Synod
+from consensus_lab.protocols import Raft, Synod
 from consensus_lab.protocols.raft import AppendEntries
 from tests.book.variables import read_cells
 
@@ -22,8 +22,8 @@ def test_each_question_has_a_chapter_and_one_correct_choice():
 
 
 TERMS = {  # what a page has to mention if it teaches the answer
-    "check-then-act": "race condition", "timeouts": "fencing token", "partitions": "whole cluster",
-    "split-vote": "third proposal", "durability": "to disk", "flp": "never depends on timing",
+    "conflicting-votes": "highest ballot", "timeouts": "fencing token", "partitions": "whole cluster",
+    "election-restriction": "election restriction", "durability": "to disk", "flp": "never depends on timing",
     "chosen": "whether or not anyone knows", "latest-vote": "late promise", "stale-reads": "stale read",
     "retries": "numbers its requests",
 }  # fmt: skip
@@ -97,10 +97,29 @@ def test_three_of_five_can_decide_but_three_of_six_cannot():
     assert "five" in get_answer("partitions")
 
 
-def test_vote_can_split():
-    system = System(MajorityVote, 9, dict(enumerate("xyz")))
-    assert not all(simulate(system, seed).decisions for seed in range(100))
-    assert "forever" in get_answer("split-vote")
+def test_highest_ballot_beats_most_votes():
+    promises = {0: ((4, 0), "east"), 1: ((6, 1), "west"), 2: ((4, 0), "east")}
+    value = Synod.select_value(SimpleNamespace(promises=promises, client_value="north"))
+    assert value in get_answer("conflicting-votes").lower()
+
+
+@pytest.mark.parametrize("first", [0, 1])
+def test_later_term_beats_longer_log(first):
+    script = RaftScript(Raft, "ABC")
+    script.fire(0, "election").drop().fire(0, "election").settle()
+    for command in range(9):
+        script.propose(0, command).drop()
+    script.crash(0).fire(2, "election").settle()
+    for command in range(6):
+        script.propose(2, command).settle()
+    script.drop().crash(2).restart(0)
+    assert [[term for term, _ in script.last[node].log] for node in (0, 1)] == [[2] * 9, [3] * 6]
+
+    script.fire(first, "election").drop().fire(first, "election").settle()
+    run = simulate(script.system, after=script.run, until=100)
+    later = run.configurations[len(script.run) :]
+    assert next(node for servers in later for node in (0, 1) if servers[node].role == "leader") == 1
+    assert "6 entries" in get_answer("election-restriction")
 
 
 def test_short_timeouts_stall_writes():

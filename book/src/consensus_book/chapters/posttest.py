@@ -7,21 +7,6 @@ from consensus_book.questions.question import QuizChoice, QuizQuestion
 
 POSTTEST = (
     QuizQuestion(
-        "check-then-act",
-        "A check and the action that depends on it must be atomic",
-        "consensus",
-        "A sign-up form checks whether a username is free and shows a green check mark. On submit, it asks the "
-        "database to insert the name only if it’s absent, as one atomic operation. Two people see the check mark for "
-        "the same name, and both submit. Nothing crashes. What happens?",
-        (
-            QuizChoice("Both may get the name, because the checks overlapped."),
-            QuizChoice("Both may be rejected by the database."),
-            QuizChoice("Either may get it, but just one will.", correct=True),
-        ),
-        "The check mark can be out of date, but nothing depends on it. The insert checks and writes in one step, so "
-        "the first one succeeds and the second fails.",
-    ),
-    QuizQuestion(
         "timeouts",
         "A slow node looks the same as a crashed one",
         "building_on_the_log",
@@ -51,21 +36,6 @@ POSTTEST = (
         ),
         "Either data center plus the third location makes three of five. Three of six isn’t a majority, and counting "
         "only reachable servers lets both sides write when the link between them fails.",
-    ),
-    QuizQuestion(
-        "split-vote",
-        "A vote can end without a winner",
-        "voting",
-        "Nine servers pick a region for a backup. Each votes once, for the first proposal it receives, and five votes "
-        "win. This has worked well with two regions, and now you’re adding a third. If no server or message is ever "
-        "lost, what new risk is there?",
-        (
-            QuizChoice("The servers can end up waiting forever.", correct=True),
-            QuizChoice("Two regions can both win."),
-            QuizChoice("None, since an odd number of votes can always settle it."),
-        ),
-        "With three options, the votes can split 3–3–3 or 4–4–1, and no region reaches five. Two winners would take "
-        "ten votes.",
     ),
     QuizQuestion(
         "durability",
@@ -126,6 +96,36 @@ POSTTEST = (
         ),
         "Three servers haven’t accepted attempt 7 and never will, so it can reach at most two. Replies from any "
         "majority are enough to pick a safe value.",
+    ),
+    QuizQuestion(
+        "conflicting-votes",
+        "Of conflicting votes, the one with the highest ballot counts",
+        "paxos",
+        "Five servers use Paxos to pick a region for a backup. You’d like “north”, and three servers have promised "
+        "your ballot, 9. Two of them last voted for “east”, in ballot 4. The third last voted for “west”, in ballot 6. "
+        "The other two don’t answer. Which region is it safe to propose?",
+        (
+            QuizChoice("“East”, since most of these servers voted for it."),
+            QuizChoice("“North”, since neither of the others has three votes here."),
+            QuizChoice("“West”, even though it has fewer votes.", correct=True),
+        ),
+        "The two silent servers may have voted in ballot 6 too, and then “west” is already chosen. “East” can’t have "
+        "been chosen in ballot 4, or ballot 6 would have had to propose it.",
+    ),
+    QuizQuestion(
+        "election-restriction",
+        "A new leader must already have every committed entry",
+        "raft_rules",
+        "The leader of a three-server Raft cluster dies for good. One survivor has 9 log entries, the last from term "
+        "2. The other has 6, the last from term 3. They can reach each other. Which can become the next leader?",
+        (
+            QuizChoice("The one with 6 entries, whichever times out first.", correct=True),
+            QuizChoice("The one with 9 entries, as it has missed less."),
+            QuizChoice("Either of them, depending on which times out first."),
+        ),
+        "A candidate needs the other’s vote, and a server refuses a log that’s less up to date than its own. The last "
+        "entry’s term counts first, and length only breaks a tie. The entry from term 3 may be committed, and the "
+        "longer log lacks it.",
     ),
     QuizQuestion(
         "stale-reads",
