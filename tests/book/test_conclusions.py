@@ -59,7 +59,7 @@ def test_slower_network_cancels_out_longer_timeout():
     ("first_seed", "distribution", "short_timeout"), [(1000, exponential, 1), (2000, large_jitter, 2.25)]
 )
 def test_rotating_coordinator_is_fastest_with_moderate_timeout(first_seed, distribution, short_timeout):
-    try_timeout = load_experiment("flp", "try_timeout", first_seed, delay=distribution(1))
+    try_timeout = load_experiment("deeper/around_flp", "try_timeout", first_seed, delay=distribution(1))
     short, moderate, long = (try_timeout(timeout) for timeout in (short_timeout, 4, 16))
     assert moderate["Median time"] < short["Median time"]
     assert moderate["Median time"] < long["Median time"]

@@ -69,7 +69,7 @@ def test_rounds_fail_until_network_recovers():
 
 
 def test_timeout_affects_only_speed_of_rotating_coordinator():
-    try_timeout = read_experiment("flp", "try_timeout")  # by timeout and mean delay
+    try_timeout = read_experiment("deeper/around_flp", "try_timeout")  # by timeout and mean delay
     assert all(try_timeout(timeout, delay)[0] == 0 for timeout in (1, 2, 4, 8, 16) for delay in (0.25, 0.5, 1))
     (_, short, _, _), (*_, upper_quartile), (_, long, _, _) = (try_timeout(timeout, 1) for timeout in (1, 4, 16))
     assert short > upper_quartile < long

@@ -16,7 +16,7 @@ SEARCHES = {  # query -> how the first result's link ends, and words from its ex
     "nextIndex": ("raft_summary.html#raft-on-one-page", "nextIndex"),
     "commitIndex": ("raft_summary.html#raft-on-one-page", "commitIndex"),
     "votedFor": ("raft_summary.html#raft-on-one-page", "votedFor"),
-    "two generals": ("flp.html#flp-vs-the-two-generals-problem", "Two Generals"),
+    "two generals": ("building_on_the_log.html#the-two-generals", "Two Generals"),
     "blockchain": ("byzantine.html#how-do-blockchains-relate", "blockchain"),
     "sharding": ("building_on_the_log.html#scaling-with-shards", "shards"),
     "non-voting member": ("raft_production.html#non-voting-members", "non-voting"),
