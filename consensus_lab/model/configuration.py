@@ -45,6 +45,11 @@ class Configuration:
     ----------
     system : System
         The system this configuration belongs to.
+
+    Raises
+    ------
+    ProtocolError
+        If a method is given a node ID that the system doesn't have.
     """
 
     def __init__(self, system: Any, vector: Vector) -> None:

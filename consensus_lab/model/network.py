@@ -222,6 +222,11 @@ def constant(t: float) -> Delay:
     -------
     callable
         A sampler to pass as ``simulate(delay=...)``.
+
+    Raises
+    ------
+    ProtocolError
+        If `t` isn't a finite, non-negative number.
     """
     _require_delay((t,), lambda: 0 <= t < inf, "constant() requires a finite delay t >= 0")
     return lambda rng: t
@@ -239,6 +244,11 @@ def uniform(low: float, high: float) -> Delay:
     -------
     callable
         A sampler to pass as ``simulate(delay=...)``.
+
+    Raises
+    ------
+    ProtocolError
+        Unless both are finite numbers and ``0 <= low <= high``.
     """
     _require_delay((low, high), lambda: 0 <= low <= high < inf, "uniform() requires finite delays 0 <= low <= high")
     return lambda rng: low + (high - low) * rng.random()
@@ -258,6 +268,11 @@ def exponential(mean: float) -> Delay:
     -------
     callable
         A sampler to pass as ``simulate(delay=...)``.
+
+    Raises
+    ------
+    ProtocolError
+        If `mean` isn't a finite, positive number.
     """
     _require_delay((mean,), lambda: 0 < mean < inf, "exponential() requires a finite mean delay > 0")
     return lambda rng: round(-mean * log(1.0 - rng.random()), 9)

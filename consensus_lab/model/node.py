@@ -110,6 +110,12 @@ class Node:
         `Termination` then doesn't wait for them.
     state_defaults : dict
         On the class, the default of each declared field by name.
+
+    Raises
+    ------
+    ProtocolError
+        If a subclass's declarations or arguments are invalid, or if an action is taken outside a handler or is given a
+        value that can't be copied. An action's `ValueError` or `TypeError` fails the handler; see `HandlerError`.
     """
 
     __slots__ = ("id", "nodes", "majority", "_effects", "__dict__", "__weakref__")  # `__dict__` has only the fields
@@ -213,7 +219,15 @@ class Node:
         raise ProtocolError(f"self.decided is read-only; call self.decide({value!r})")
 
     def send(self, to: int, message: Message) -> None:
-        """Send a copy of `message` to node `to`; a node handles its own messages after the handler returns."""
+        """Send a copy of `message` to node `to`; a node handles its own messages after the handler returns.
+
+        Raises
+        ------
+        ValueError
+            If there is no node `to`.
+        TypeError
+            If `message` isn't a `Message` instance.
+        """
         effects = _get_effects(self)
         if isinstance(to, (bool, float)) or to not in effects.addresses:
             raise ValueError(f"there is no node {to!r}; node IDs are 0 to {effects.addresses[-1]}")
@@ -226,12 +240,24 @@ class Node:
             effects.sent.append((int(to), snapshot))
 
     def broadcast(self, message: Message) -> None:
-        """Send `message` to each of `nodes`. That includes the sender, unless it is a client."""
+        """Send `message` to each of `nodes`. That includes the sender, unless it is a client.
+
+        Raises
+        ------
+        TypeError
+            If `message` isn't a `Message` instance.
+        """
         for to in self.nodes:
             self.send(to, message)
 
     def decide(self, value: Value) -> None:
-        """Decide `value` irrevocably; deciding a different value later violates Agreement."""
+        """Decide `value` irrevocably; deciding a different value later violates Agreement.
+
+        Raises
+        ------
+        ValueError
+            If `value` is None, which means undecided.
+        """
         if value is None:
             raise ValueError("decide(None) is not allowed because None means undecided; decide on a value")
         effects = _get_effects(self)
@@ -243,6 +269,13 @@ class Node:
         """Arm or reset the timer `name` to fire once, `after` units of virtual time from now.
 
         Only simulations have a clock. In the asynchronous model, an armed timer can fire at any time.
+
+        Raises
+        ------
+        ValueError
+            If `after` isn't a number above 0 and at most 1e15.
+        ProtocolError
+            If the class has no `timeout` handler.
         """
         effects = _get_effects(self)
         timer = freeze(name, "the timer name")
@@ -265,7 +298,15 @@ class Node:
             effects.timer_updates.append((timer, None))
 
     def choose(self, options: Iterable[Choice]) -> Choice:
-        """Return one of `options`; the simulator picks at random, and the model checker tries each."""
+        """Return one of `options`; the simulator picks at random, and the model checker tries each.
+
+        Raises
+        ------
+        ValueError
+            If there are no options.
+        ProtocolError
+            If one step makes more than 100 choices, or the chosen option is mutable and equal to another.
+        """
         effects = _get_effects(self)
         items: list[Choice] = sort_canonically(options) if isinstance(options, (set, frozenset)) else list(options)
         if not items:

@@ -69,6 +69,11 @@ class Run(RichDisplayMixin):
         The properties that `violations` and the transcript report on. Defaults to Agreement, Validity and Termination.
     outages : tuple of Outage
         The simulation's partitions and cuts. Figures draw them, and they still apply if the simulation is resumed.
+
+    Raises
+    ------
+    ProtocolError
+        If an argument is invalid. Events are replayed on first use, so one that isn't enabled raises only then.
     """
 
     is_simulated = False  # set by `simulate`, so that ``assert simulate(...)`` can't pass
@@ -204,13 +209,25 @@ class Run(RichDisplayMixin):
 
     @hide_library_frames
     def check(self, properties: Iterable[Property]) -> dict[str, Violation]:
-        """Check `properties` and return the first violation of each violated one, by name."""
+        """Check `properties` and return the first violation of each violated one, by name.
+
+        Raises
+        ------
+        ProtocolError
+            If an item isn't a `Property`, or its own code fails.
+        """
         results = {prop.name: prop.violation(self) for prop in require_properties(properties)}
         return {name: violation for name, violation in results.items() if violation}
 
     @hide_library_frames
     def then(self, *events: Event) -> Run:
-        """Return this run extended by `events`; raise ProtocolError if one is not enabled."""
+        """Return this run extended by `events`.
+
+        Raises
+        ------
+        ProtocolError
+            If an event isn't enabled, or its handler fails.
+        """
         trace = [*self.trace]
         if not events:
             return self
@@ -221,7 +238,13 @@ class Run(RichDisplayMixin):
         return self.derive(trace, seed=None)
 
     def rewind(self, k: int) -> Run:
-        """Return the run consisting of the first `k` events."""
+        """Return the run consisting of the first `k` events.
+
+        Raises
+        ------
+        ProtocolError
+            If `k` isn't an integer from 0 to ``len(run)``.
+        """
         require(is_int(k) and 0 <= k <= len(self), f"rewind() requires an integer from 0 to {len(self)}", k)
         if "trace" in vars(self):  # the cached property has been computed, so reuse it
             return self.derive(self.trace[: k + 1])
@@ -375,7 +398,13 @@ class Run(RichDisplayMixin):
         return self._transcript.list_effects(step)
 
     def to_json(self) -> str:
-        """Serialize the run; `consensus_lab.model.formats.json_runs` documents the format."""
+        """Serialize the run; `consensus_lab.model.formats.json_runs` documents the format.
+
+        Raises
+        ------
+        ProtocolError
+            If a value can't be written as JSON, such as a complex number.
+        """
         return serialization.dump_run(self)
 
     def to_object(self) -> serialization.RunJson:
@@ -388,6 +417,11 @@ class Run(RichDisplayMixin):
 
         Class names are looked up first in `protocol`, a Node class or a sequence of them, and then among all defined
         protocols. Loading never imports a module or executes code from the text.
+
+        Raises
+        ------
+        ProtocolError
+            If the text isn't a saved run, names an unknown class, or has an event that can't be replayed.
         """
         return cls._from_parts(serialization.load_run(text, protocol))
 

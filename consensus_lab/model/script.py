@@ -67,6 +67,11 @@ class Script:
     undelivered : list of Envelope
         The messages that have been neither delivered nor dropped, in the order sent.
 
+    Raises
+    ------
+    ProtocolError
+        If `start` has another type or, with `strict`, if a method's step isn't possible.
+
     Examples
     --------
     >>> from consensus_lab.protocols import Synod

@@ -104,7 +104,7 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
     Raises
     ------
     ProtocolError
-        If an argument is invalid.
+        If an argument is invalid, here or in a method such as `replace` or `enabled_events`.
     """
 
     # These are the only attributes that change; `Parameters.__setattr__` rejects names without an underscore.

@@ -4,11 +4,6 @@ A quorum system is a tuple of minimal quorums, each a frozenset of node IDs. Any
 
 Paxos uses one quorum system per phase, with a single requirement: every phase 1 quorum must intersect every phase 2
 quorum. Two quorums of the same phase need not intersect.
-
-References
-----------
-H. Howard, D. Malkhi and A. Spiegelman, Flexible Paxos: quorum intersection revisited (2016),
-https://arxiv.org/abs/1608.06696.
 """
 
 from collections.abc import Iterable, Set
@@ -39,6 +34,11 @@ def at_least(count: int, n: int) -> QuorumSystem:
     ProtocolError
         If `count` is not between 1 and `n`.
 
+    References
+    ----------
+    H. Howard, D. Malkhi and A. Spiegelman, Flexible Paxos: quorum intersection revisited (2016),
+    https://arxiv.org/abs/1608.06696.
+
     Examples
     --------
     >>> [sorted(quorum) for quorum in at_least(2, 3)]
@@ -61,6 +61,16 @@ def majorities(n: int) -> QuorumSystem:
     -------
     tuple of frozenset of int
         The minimal majorities, in a fixed order.
+
+    Raises
+    ------
+    ProtocolError
+        If `n` is less than 1.
+
+    References
+    ----------
+    R. Thomas, A majority consensus approach to concurrency control for multiple copy databases (1979),
+    https://doi.org/10.1145/320071.320076.
 
     Examples
     --------

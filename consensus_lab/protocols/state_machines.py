@@ -2,8 +2,7 @@
 
 A machine has an `initial` state and `apply(state, command) -> (state, answer)`. States and commands are immutable and
 hashable, and `apply` has no other input: no clock, no randomness. Replicas that apply the same commands in order
-go through the same states and give the same answers. This is the state machine approach of Schneider, "Implementing
-fault-tolerant services using the state machine approach" (1990), https://doi.org/10.1145/98163.98167.
+go through the same states and give the same answers. This is the state machine approach.
 
 An unknown command leaves the state unchanged and returns None.
 """
@@ -99,6 +98,11 @@ class Machine:
     ----------
     initial : hashable
         The state that every replica starts from.
+
+    References
+    ----------
+    F. Schneider, Implementing fault-tolerant services using the state machine approach (1990),
+    https://doi.org/10.1145/98163.98167.
     """
 
     initial = None
@@ -245,6 +249,13 @@ class ExactlyOnce(Machine):
     each client's latest entry. One per client is enough, because a client has one request outstanding at a time.
     An older entry is a late duplicate and returns None.
 
+    References
+    ----------
+    D. Ongaro and J. Ousterhout, In search of an understandable consensus algorithm (extended version, 2014), section 8,
+    https://raft.github.io/raft.pdf.
+
+    Examples
+    --------
     >>> counter = ExactlyOnce(Counter())
     >>> state, answer = counter.apply(counter.initial, Entry(3, 1, Add(5)))
     >>> counter.apply(state, Entry(3, 1, Add(5))) == (state, 5)

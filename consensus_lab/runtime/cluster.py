@@ -55,7 +55,8 @@ class Cluster(WriteOnceProvider):
     ------
     ProtocolError
         If a class is defined in a notebook, script or function, where another process can't import it, or if there is
-        a `Client` but no server has a `machine`.
+        a `Client` but no server has a `machine`. `propose`, `state` and `kill` raise it if their node is unknown or
+        down, or if they are called outside the ``with`` block.
 
     Examples
     --------
@@ -159,6 +160,11 @@ class Cluster(WriteOnceProvider):
         -------
         Future
             The response to the last command.
+
+        Raises
+        ------
+        ProtocolError
+            If the node isn't a client, or is down.
         """
         cls = self.system.classes[self.system.validate_node_id(node)]
         if not cls.client:

@@ -30,6 +30,11 @@ class SimulatedCluster(WriteOnceProvider):
     **options
         Delays, losses and faults, as for `Simulation`.
 
+    Raises
+    ------
+    ProtocolError
+        If an option is invalid, a method gets an unknown node, or there is a `Client` but no server has a `machine`.
+
     Examples
     --------
     >>> from consensus_lab import System

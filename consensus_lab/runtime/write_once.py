@@ -1,7 +1,6 @@
 """The write-once variable, through which an application uses a consensus protocol.
 
-A write-once variable is a consensus object. Herlihy, "Wait-Free Synchronization" (1991),
-https://doi.org/10.1145/114005.102808, shows that any other concurrent object can be built from such objects.
+A write-once variable is a consensus object. Any other concurrent object can be built from such objects.
 
 A variable is backed either by one node's decision (`NodeWriteOnce`), or by one key of a replicated map, through a
 client (`KeyWriteOnce`). Both work with any `WriteOnceProvider`: a `SimulatedCluster`, or a `Cluster` of processes.
@@ -18,7 +17,12 @@ from consensus_lab.protocols.state_machines import Get, PutIfAbsent
 
 
 class WriteOnce(ABC):
-    """A variable that is initialized once and never changes after that."""
+    """A variable that is initialized once and never changes after that.
+
+    References
+    ----------
+    M. Herlihy, Wait-free synchronization (1991), https://doi.org/10.1145/114005.102808.
+    """
 
     @abstractmethod
     def try_initialize(self, value: Value) -> None:
@@ -28,6 +32,11 @@ class WriteOnce(ABC):
         ----------
         value : hashable
             The proposed value.
+
+        Raises
+        ------
+        ProtocolError
+            If the value can't be proposed, or the node's process is down.
         """
 
     @abstractmethod
@@ -66,6 +75,11 @@ class WriteOnceProvider(ABC):
         -------
         WriteOnce
             The node's decision, or the key's value as the client sees it.
+
+        Raises
+        ------
+        ProtocolError
+            If a client has no `key`, or another node has one.
         """
         system = self.system
         node = system.validate_node_id(node)

@@ -83,7 +83,7 @@ def simulate(
         For example ``(5.0, Crash(2))``, ``(7.0, Restart(2))``, ``Partition(3.0, 9.0, [{0, 1}, {2}])`` or
         ``Cut(3.0, 9.0, [(0, 1)])``. A timed ``Propose`` replaces that node's proposal at time 0.
     until : float, optional
-        Stop before the first event later than this time.
+        Stop before the first event later than this, in units of virtual time.
     max_events : int
         Stop after this many events.
     after : Run, optional
@@ -114,10 +114,18 @@ def simulate(
 class Simulation:
     """A simulation that can be paused, inspected, given new events and resumed.
 
+    Every `time`, `due` and `until` is in units of virtual time, counted from 0 at the start of the run. Timers and
+    delays use the same units: by default, a message takes 0.5 to 1.5 of them.
+
     Parameters
     ----------
     system, seed, delay, loss, duplication, faults, after
         See `simulate`.
+
+    Raises
+    ------
+    ProtocolError
+        If an argument is invalid, here or in a method, such as an unknown node ID.
     """
 
     def __init__(
@@ -165,7 +173,7 @@ class Simulation:
         return configuration
 
     def at(self, time: float, event: Event) -> None:
-        """Schedule a Propose, Crash or Restart `event` for `time`, or for now if that time has passed."""
+        """Schedule a Propose, Crash or Restart `event` for virtual time `time`, or for now if that has passed."""
         self.system.validate_node_id(event.node)
         require(time == time, "time must be a number", time)  # nan would block the queue
         self._queue.schedule(max(time, self.time), event)
@@ -175,7 +183,13 @@ class Simulation:
         self.at(self.time, Propose(node, value))
 
     def drop_messages(self, time: float, sender: int, receiver: int) -> None:
-        """Drop the messages now in flight from `sender` to `receiver` at `time`. Requires a lossy network."""
+        """Drop the messages now in flight from `sender` to `receiver` at virtual time `time`.
+
+        Raises
+        ------
+        ProtocolError
+            If the network isn't lossy.
+        """
         if not self.system.network.is_lossy:
             raise ProtocolError(f'{self.system}: dropping messages requires network="lossy"')
         self.system.validate_node_id(sender)
@@ -213,7 +227,15 @@ class Simulation:
 
     @hide_library_frames
     def run(self, until: float | None = None, max_events: int = 10_000) -> None:
-        """Run until the queue is empty, time `until` is reached, or `max_events` more events have happened."""
+        """Run until the queue is empty, virtual time `until` is reached, or `max_events` more events happen.
+
+        Raises
+        ------
+        SimulationError
+            If a handler fails.
+        ProtocolError
+            If a limit is invalid, or a scheduled event can't happen, such as the crash of a node that is down.
+        """
         is_time = until is None or (isinstance(until, (int, float)) and until == until)  # nan is not equal to itself
         require(is_time, "'until' must be a number or None for no limit", until)
         is_count = isinstance(max_events, int) and max_events >= 0
@@ -224,7 +246,7 @@ class Simulation:
 
     @hide_library_frames
     def advance(self) -> bool:
-        """Process one event; return False if there was none."""
+        """Process one event, and return False if there was none. It can fail in the same ways as `run`."""
         return self._step(inf)
 
     def to_run(self) -> Run:

@@ -1,15 +1,27 @@
-"""The API reference lists every public name."""
+"""The API reference lists every public name, with its source and its errors."""
 
+import ast
+import inspect
 import re
 import subprocess
 import sys
+import textwrap
 from importlib import import_module
 
 import pytest
 
+import consensus_lab
+from consensus_lab import HandlerError, Node, StateGraph, System, checker, protocols, runtime, viz
+from consensus_lab.model.introspection.source import is_written_by_dataclass
 from tools.notebooks import BOOK
 
 SUFFIXES = "", *".checker .runtime .simulation .viz .widgets".split()
+UNPUBLISHED = protocols.CoordinatedMachine, protocols.TieBreakVote  # The book makes these up, to show them fail.
+ALGORITHMS = (
+    consensus_lab.explore, consensus_lab.fuzz, StateGraph.valency, StateGraph.two_way_steps, checker.linearize,
+    checker.Linearizable, protocols.at_least, protocols.majorities, protocols.Machine, protocols.ExactlyOnce,
+    runtime.WriteOnce, viz.plot_run,
+)  # fmt: skip
 
 
 def find_documented_objects():
@@ -17,6 +29,79 @@ def find_documented_objects():
         for module, block in re.findall(r"currentmodule:: (\S+)([^`]*)", path.read_text(encoding="utf-8")):
             for name in re.findall(r"(?:auto\w+|data):: (\w+)", block):
                 yield getattr(import_module(module), name)
+
+
+def read_section(documented, title):
+    """Return the text of a section of an object's own docstring, or an empty string."""
+    _summary, *parts = re.split(r"^(.+)\n-{3,}$", inspect.cleandoc(documented.__doc__ or ""), flags=re.MULTILINE)
+    return dict(zip(parts[::2], parts[1::2])).get(title, "")
+
+
+def find_documented_functions():
+    """Yield each function, constructor and method in the reference, and the objects whose docstrings cover it."""
+    for path in (BOOK / "reference" / "api").glob("*.md"):
+        for module, block in re.findall(r"currentmodule:: (\S+)([^`]*)", path.read_text(encoding="utf-8")):
+            for name, has_members, listed in re.findall(r"auto\w+:: (\w+)(\n +:members:(.*))?", block):
+                owner = getattr(import_module(module), name)
+                if inspect.isfunction(owner):
+                    yield owner, [owner]
+                    continue
+                names = ["__init__", "__post_init__"]
+                if has_members:
+                    names += re.findall(r"\w+", listed) or [key for key in vars(owner) if not key.startswith("_")]
+                for method in (getattr(owner, key) for key in names if key in vars(owner)):
+                    if hasattr(method, "__code__") and not is_written_by_dataclass(method.__code__):
+                        yield method, [method, owner]
+
+
+def find_raised_errors(function):
+    """Yield the name of each error that a function raises itself, or through one of the `require` helpers."""
+    for node in ast.walk(ast.parse(textwrap.dedent(inspect.getsource(function)))):
+        match node:
+            case ast.Raise(exc=ast.Call(func=ast.Name(name))) if name.endswith("Error"):
+                yield name
+            case ast.Call(func=ast.Name(name) | ast.Attribute(attr=name)) if re.match("_?(require|validate)", name):
+                yield "ProtocolError"
+
+
+def test_published_protocols_and_algorithms_cite_their_sources():
+    classes = [cls for cls in find_documented_objects() if inspect.isclass(cls) and issubclass(cls, Node)]
+    published = [cls for cls in classes if ".protocols." in cls.__module__ and cls not in UNPUBLISHED]
+    assert protocols.Raft in published
+    assert [item for item in (*published, *ALGORITHMS) if "https://" not in read_section(item, "References")] == []
+
+
+def test_raised_errors_are_documented():
+    functions = dict(find_documented_functions())
+    assert set(find_raised_errors(Node.send)) == {"TypeError", "ValueError"} and Node.send in functions
+    missing = []
+    for function, owners in functions.items():
+        lines = [line for owner in owners for line in read_section(owner, "Raises").splitlines()]
+        for error in set(find_raised_errors(function)) - {"NotImplementedError"}:
+            if error.replace("FileNotFoundError", "OSError") not in lines:
+                missing.append((function.__qualname__, error))
+    assert missing == []
+
+
+@pytest.mark.parametrize(
+    "action, arguments",
+    [
+        ("send", (9, protocols.Read())),
+        ("send", (0, "hello")),
+        ("broadcast", ("hello",)),
+        ("decide", (None,)),
+        ("set_timer", ("retry", 0)),
+        ("choose", ((),)),
+    ],
+)
+def test_action_fails_its_handler_with_a_documented_error(action, arguments):
+    class Careless(protocols.MajorityVote):
+        def propose(self, value):
+            getattr(self, action)(*arguments)
+
+    with pytest.raises(HandlerError) as raised:
+        consensus_lab.simulate(System(Careless, 1, {0: "red"}))
+    assert type(raised.value.__cause__).__name__ in read_section(getattr(Node, action), "Raises").splitlines()
 
 
 @pytest.mark.parametrize("suffix", SUFFIXES)

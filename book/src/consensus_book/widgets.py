@@ -78,6 +78,11 @@ class Predict(PredictionWidget):
     name : str
         A key of `consensus_book.question_catalog.QUESTIONS`.
 
+    Raises
+    ------
+    ValueError
+        If there is no question with that name.
+
     Examples
     --------
     >>> Predict("any-rule")

@@ -88,6 +88,11 @@ def explore(
     KeyboardInterrupt
         After Ctrl-C. The exception's ``result`` attribute holds the partial graph.
 
+    References
+    ----------
+    The search for fair cycles follows E. Emerson and C. Lei, Modalities for model checking (1987),
+    https://doi.org/10.1016/0167-6423(87)90036-0.
+
     Examples
     --------
     >>> from consensus_lab.protocols import MajorityVote

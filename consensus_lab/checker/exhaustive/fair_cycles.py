@@ -10,8 +10,7 @@ counts as its happening, since a heartbeat may rightly put off an election forev
 the system's ``timeouts`` limit is used up remains an obligation, since a real one would fire.
 
 A lossy network has fair-loss links: a message is an obligation only in a cycle that sends it. If a component starves
-such a message, a fair cycle may still remain among the edges that don't send it. See Emerson and Lei, "Modalities for
-Model Checking" (1987), https://doi.org/10.1016/0167-6423(87)90036-0.
+such a message, a fair cycle may still remain among the edges that don't send it. `explore` has the reference.
 
 For example, A resends Ping at each timeout, and B has yet to receive one. The cycle "A times out" *starves* Ping, and
 also sends it, so it is unfair. If A had sent Ping once and now only counts time, the same cycle would be fair.

@@ -195,8 +195,7 @@ class StateGraph(ReportDisplayMixin):
     def valency(self, configuration: Configuration) -> frozenset[Value]:
         """Return the values that can still be decided from a configuration.
 
-        A configuration is bivalent if there are two and univalent if there is one (Fischer, Lynch and Paterson, 1985,
-        section 3).
+        A configuration is bivalent if there are two and univalent if there is one.
 
         Parameters
         ----------
@@ -212,6 +211,11 @@ class StateGraph(ReportDisplayMixin):
         ------
         ProtocolError
             If the configuration was not visited, or the search stopped before the answer was certain.
+
+        References
+        ----------
+        M. Fischer, N. Lynch and M. Paterson, Impossibility of distributed consensus with one faulty process (1985),
+        section 3, https://doi.org/10.1145/3149.214121.
         """
         possible = self._valencies[self._require_vector(configuration)]
         proposed = set(map(freeze, self.system.proposals.values()))
@@ -229,6 +233,11 @@ class StateGraph(ReportDisplayMixin):
         -------
         tuple of TwoWayStep
             At most one per configuration and node, in breadth-first order.
+
+        References
+        ----------
+        These are the forks and hooks of T. Chandra, V. Hadzilacos and S. Toueg, The weakest failure detector for
+        solving consensus (1996), section 6, https://doi.org/10.1145/234533.234549.
         """
         covered = self._search.queue[: self._checker.covered]
         with self._checker.unedited_code():
@@ -262,6 +271,11 @@ class StateGraph(ReportDisplayMixin):
         -------
         Run
             A run that ends in `configuration`, apart from messages that can no longer have an effect.
+
+        Raises
+        ------
+        ProtocolError
+            If the configuration was not visited.
         """
         with self._checker.unedited_code():
             return self._checker.run_to(self._require_vector(configuration))
@@ -311,6 +325,11 @@ class StateGraph(ReportDisplayMixin):
         networkx.MultiDiGraph
             Nodes have the attributes `configuration` and `label`. Edges have `event`, `label` and `exact`, which is
             False if the event's result matches the target only up to discarded messages.
+
+        Raises
+        ------
+        ModuleNotFoundError
+            If networkx isn't installed.
         """
         import networkx
 

@@ -7,10 +7,8 @@ A `RandomScheduler` uses one of four strategies to pick the next event:
   recovering from one that was cut short.
 - *random*: any enabled event.
 - *priorities*: each sender-receiver pair has a priority, and the highest goes first. At a few steps it drops to the
-  lowest. This is PCT: Burckhardt, Kothari, Musuvathi and Nagarakatte, "A randomized scheduler with probabilistic
-  guarantees of finding bugs" (2010), section 2, https://doi.org/10.1145/1736020.1736040.
-- *delays*: the oldest event goes first, except for a few delays, as in Emmi, Qadeer and Rakamaric, "Delay-bounded
-  scheduling" (2011), https://doi.org/10.1145/1926385.1926432.
+  lowest. This is PCT, by Burckhardt et al.; `fuzz` has the references.
+- *delays*: the oldest event goes first, except for a few delays, as in Emmi et al.
 
 Each schedule also draws its own `SchedulerParams`: rates of timeouts, losses and duplicates, and crash times. Crashes
 tend to come early, while the outcome is still open.

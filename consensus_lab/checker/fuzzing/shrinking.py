@@ -1,7 +1,6 @@
 """Shrink counterexamples by delta debugging and reordering.
 
-First, chunks of events (halves, then quarters, and so on) are removed while the property is still violated: Zeller and
-Hildebrandt, "Simplifying and isolating failure-inducing input" (2002), https://doi.org/10.1109/32.988498. Then a
+First, chunks of events (halves, then quarters, and so on) are removed while the property is still violated. Then a
 bounded breadth-first search tries other orders of the remaining events.
 """
 

@@ -2,8 +2,7 @@
 
 A *history* lists the clients' calls and responses with their times. It is *linearizable* if the operations can be
 ordered so that a sequential state machine gives the same responses, and any operation that returned before another was
-called comes first. See Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects" (1990),
-https://doi.org/10.1145/78969.78972.
+called comes first.
 
 In reading order:
 

@@ -27,6 +27,16 @@ class Linearizable(Property):
     ----------
     machine : Specification
         The sequential behavior that the clients expect; see `linearize`.
+
+    Raises
+    ------
+    ProtocolError
+        If `machine` lacks `initial` or `apply`.
+
+    References
+    ----------
+    M. Herlihy and J. Wing, Linearizability: a correctness condition for concurrent objects (1990),
+    https://doi.org/10.1145/78969.78972.
     """
 
     needs_history = True

@@ -112,13 +112,19 @@ def linearize(history: Iterable[Operation], machine: Specification) -> Lineariza
     machine : Specification
         An object with a hashable ``initial`` state and ``apply(state, command)``, which returns the next state and the
         response. Two optional methods speed up the search. ``key(command)`` names the independent object that a command
-        affects, or returns None if it affects all; each object is checked separately (Herlihy and Wing, section 3).
+        affects, or returns None if it affects all; each object is checked separately.
         ``is_read_only(command)`` returns True if the command never changes the state.
 
     Returns
     -------
     Linearization
         A valid order, or a minimal set of conflicting operations.
+
+    References
+    ----------
+    J. Wing and C. Gong, Testing and verifying concurrent objects (1993), https://doi.org/10.1006/jpdc.1993.1015.
+
+    G. Lowe, Testing for linearizability (2017), https://doi.org/10.1002/cpe.3928.
     """
     history = tuple(history)
     found = _search_objects(_partition_by_key(history, machine), machine)

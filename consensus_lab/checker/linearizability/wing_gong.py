@@ -3,13 +3,13 @@
 Go through the returns in order of time. By its return, an operation must have taken effect. If it hasn't yet, choose
 one of the *open* operations (called, but not yet returned), apply it to the state machine, and compare the response.
 Keep choosing until the returning operation has been applied, and backtrack when no choice matches. This is the search
-of Wing and Gong, "Testing and Verifying Concurrent Objects" (1993), https://doi.org/10.1006/jpdc.1993.1015.
+of Wing and Gong; `linearize` has the references.
 
 For example, Write(1) is open from time 0 to 9, and a Read from 2 to 3 returns 1. The first return is the Read's.
 Applying the Read to the initial state gives the wrong response, so the search applies the Write, and then the Read.
 
-Two ideas from Lowe, "Testing for Linearizability" (2017), https://doi.org/10.1002/cpe.3928, make it fast. Operations
-are applied only when a return forces a choice, as above. And no *search state* is visited twice. That is a tuple of:
+Two ideas from Lowe make it fast. Operations are applied only when a return forces a choice, as above. And no *search
+state* is visited twice. That is a tuple of:
 
 - `position`: the number of returns that have been explained.
 - `applied`: a bit mask of the open operations that have already taken effect.

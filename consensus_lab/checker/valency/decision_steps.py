@@ -6,9 +6,8 @@ step is 0-way if neither order settles the decision, 1-way if one does, and 2-wa
 
 This is the core of Lemma 3 of Fischer, Lynch and Paterson (1985), https://doi.org/10.1145/3149.214121: without a 2-way
 step some run never decides, and with one the protocol cannot tolerate a crash of that node. A 2-way step is a *fork* if
-each event settles a value by itself, and a *hook* if one event settles different values before and after the other. See
-Chandra, Hadzilacos and Toueg, "The Weakest Failure Detector for Solving Consensus" (1996), section 6,
-https://doi.org/10.1145/234533.234549.
+each event settles a value by itself, and a *hook* if one event settles different values before and after the other.
+`StateGraph.two_way_steps` has the source of those terms.
 """
 
 from collections import defaultdict

@@ -204,6 +204,11 @@ class Validity(_DecisionProperty):
     ----------
     also : iterable
         Values that may be decided without being proposed, such as "abort" in atomic commit.
+
+    Raises
+    ------
+    ProtocolError
+        If `also` is a string instead of a collection of values.
     """
 
     _fields_read = ()

@@ -90,6 +90,11 @@ class Sometimes(Property):
     condition : callable
         A predicate on a `Configuration`.
 
+    Raises
+    ------
+    ProtocolError
+        If the condition isn't callable.
+
     Examples
     --------
     >>> Sometimes("somebody decides", lambda configuration: configuration.decisions).name
@@ -237,6 +242,11 @@ def always(condition: Condition, name: str | None = None) -> Always:
     Property
         An invariant to pass in the ``properties`` of `explore`, `fuzz` or `verdict`.
 
+    Raises
+    ------
+    ProtocolError
+        If the condition isn't callable.
+
     Examples
     --------
     >>> from consensus_lab import System, explore
@@ -263,6 +273,11 @@ def never(condition: Condition, name: str | None = None) -> Always:
     Property
         An invariant to pass in the ``properties`` of `explore`, `fuzz` or `verdict`.
 
+    Raises
+    ------
+    ProtocolError
+        If the condition isn't callable.
+
     Examples
     --------
     >>> never(lambda c: [node for node in c if node.balance < 0]).name
@@ -285,6 +300,11 @@ def sometimes(condition: Condition, name: str | None = None) -> Sometimes:
     -------
     Property
         A property for `explore`, `fuzz` or `verdict`. If none of its schedules satisfies it, `fuzz` raises an error.
+
+    Raises
+    ------
+    ProtocolError
+        If the condition isn't callable.
 
     Examples
     --------
@@ -310,6 +330,11 @@ def at_most_one(condition: Callable[[NodeView], Any], name: str | None = None) -
     Property
         An invariant to pass in the ``properties`` of `explore`, `fuzz` or `verdict`.
 
+    Raises
+    ------
+    ProtocolError
+        If the condition isn't callable.
+
     Examples
     --------
     >>> at_most_one(lambda node: node.role == "leader").name
@@ -332,6 +357,11 @@ def every_step(condition: Callable[[Configuration, Configuration], Any], name: s
     -------
     Property
         A property to pass in the ``properties`` of `explore`, `fuzz` or `verdict`.
+
+    Raises
+    ------
+    ProtocolError
+        If the condition isn't callable.
 
     Examples
     --------
@@ -360,6 +390,11 @@ def leads_to(trigger: Condition, response: Condition, name: str | None = None) -
     -------
     Property
         A property for `explore`, `fuzz` or `verdict`. `fuzz` finds only runs that get stuck or repeat exactly.
+
+    Raises
+    ------
+    ProtocolError
+        If `trigger` or `response` isn't callable.
 
     Examples
     --------

@@ -24,12 +24,6 @@ proved that every safe, deterministic, crash-tolerant protocol has such a run in
 
 Only a node with a client's value starts ballots. If all such nodes crash, the others may never decide, even if a value
 was chosen. A node that needs the result must therefore propose.
-
-References
-----------
-L. Lamport, The part-time parliament, ACM Transactions on Computer Systems 16 (1998), section 2,
-https://doi.org/10.1145/279227.279229. L. Lamport, Paxos made simple, ACM SIGACT News 32 (2001), section 2,
-https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
 """
 
 from functools import cache
@@ -87,7 +81,14 @@ class Decided(Message):
 
 
 class Synod(Node):
-    """Run two-phase ballots. Each ballot adopts any value that an earlier one may have chosen."""
+    """Run two-phase ballots. Each ballot adopts any value that an earlier one may have chosen.
+
+    References
+    ----------
+    L. Lamport, The part-time parliament (1998), section 2, https://doi.org/10.1145/279227.279229.
+
+    L. Lamport, Paxos made simple (2001), section 2, https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
+    """
 
     # acceptor
     promised: tuple[int, int] = NO_BALLOT  # earlier ballots are ignored

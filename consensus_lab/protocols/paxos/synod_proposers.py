@@ -2,8 +2,7 @@
 
 An acceptor may reject a ballot explicitly, so that its proposer can retry at once, but two such proposers can livelock.
 Random backoff or a distinguished proposer avoids that, provided that a majority is up and message delays are eventually
-bounded. No strategy terminates in a fully asynchronous network. See "Paxos made simple" (2001), sections 2.2 and 2.4,
-https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
+bounded. No strategy terminates in a fully asynchronous network.
 """
 
 from consensus_lab import Message
@@ -30,7 +29,12 @@ class Request(Message):
 
 
 class EagerSynod(Synod):
-    """Acceptors reject old ballots explicitly, and a rejected proposer retries immediately."""
+    """Acceptors reject old ballots explicitly, and a rejected proposer retries immediately.
+
+    References
+    ----------
+    L. Lamport, Paxos made simple (2001), section 2.2, https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
+    """
 
     def receive(self, sender, message):
         match message:
@@ -48,7 +52,12 @@ class EagerSynod(Synod):
 
 
 class BackoffSynod(EagerSynod):
-    """A rejected proposer waits a random time before it retries."""
+    """A rejected proposer waits a random time before it retries.
+
+    References
+    ----------
+    L. Lamport, Paxos made simple (2001), section 2.4, https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
+    """
 
     waits = (1.0, 2.0, 3.0, 4.0, 5.0, 6.0, 7.0, 8.0)
 
@@ -61,6 +70,10 @@ class LeaderSynod(Synod):
     """Nodes forward proposals to the highest-numbered node, and run their own ballots only after a timeout.
 
     Safety does not depend on there being a single leader.
+
+    References
+    ----------
+    L. Lamport, Paxos made simple (2001), section 2.4, https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
     """
 
     def propose(self, value):

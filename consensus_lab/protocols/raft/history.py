@@ -2,8 +2,7 @@
 
 Most of Raft's safety properties refer to the past, such as former leaders or entries applied before a crash, but a
 property sees only one configuration. So `with_history` makes a subclass that records the past in fields that the
-protocol never reads. The idea is from Abadi and Lamport, "The existence of refinement mappings" (1991),
-https://doi.org/10.1016/0304-3975(91)90224-P.
+protocol never reads.
 
 An *item* is what a log holds at one index: the pair (term, entry). A log is recorded as a tuple of (index, item),
 because it doesn't start at index 1 once a snapshot has replaced its beginning.
@@ -33,6 +32,10 @@ def with_history(protocol: type) -> type:
     -------
     type
         A cached subclass of `protocol`.
+
+    References
+    ----------
+    M. Abadi and L. Lamport, The existence of refinement mappings (1991), https://doi.org/10.1016/0304-3975(91)90224-P.
     """
 
     class WithHistory(protocol):

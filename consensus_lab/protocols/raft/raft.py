@@ -24,11 +24,6 @@ Termination is not guaranteed, because votes can split forever. Random timeouts 
 delays are short compared with the timeouts.
 
 See `messages` for the messages, and `service` for the log, the state machine and client handling.
-
-References
-----------
-D. Ongaro, J. Ousterhout, In search of an understandable consensus algorithm (extended version), USENIX ATC 2014,
-sections 5 and 8, https://raft.github.io/raft.pdf.
 """
 
 from collections.abc import Iterable
@@ -49,7 +44,13 @@ from consensus_lab.protocols.state_machines import Entry
 
 
 class Raft(Service):
-    """Elect a leader for each term. The leader replicates its log, and all servers apply committed entries."""
+    """Elect a leader for each term. The leader replicates its log, and all servers apply committed entries.
+
+    References
+    ----------
+    D. Ongaro and J. Ousterhout, In search of an understandable consensus algorithm (extended version, 2014), sections 5
+    and 8, https://raft.github.io/raft.pdf.
+    """
 
     # Persistent state on all servers
     current_term: int = 0  # the latest term seen

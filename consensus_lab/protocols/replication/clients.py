@@ -2,9 +2,7 @@
 
 A client has one command outstanding at a time. Without a reply, it cannot tell whether the server crashed, is slow, or
 ran the command and the reply was lost, so it retries with another server. To make retries safe it numbers its commands,
-and servers apply each number once (`state_machines.ExactlyOnce`). See Birrell and Nelson, "Implementing remote
-procedure calls" (1984), section 3.4, https://doi.org/10.1145/2080.357392, and section 8 of the Raft paper,
-https://raft.github.io/raft.pdf.
+and servers apply each number once (`state_machines.ExactlyOnce`).
 """
 
 from consensus_lab import Message, Node
@@ -35,6 +33,11 @@ class Client(Node):
 
     A proposal is a command or a tuple of commands. List clients after the servers:
     ``System([MultiPaxos] * 3 + [Client] * 2, ...)``.
+
+    References
+    ----------
+    A. Birrell and B. Nelson, Implementing remote procedure calls (1984), section 3.4,
+    https://doi.org/10.1145/2080.357392.
     """
 
     queue: tuple = ()  # the commands without an answer; the first is outstanding

@@ -9,12 +9,6 @@ entries in slot order, so their states agree: see `replicas`.
 
 Each command costs two round trips, and servers can compete for every slot. A server that misses an announcement
 stays behind until it has a command of its own. `multi_paxos` avoids all three problems.
-
-References
-----------
-L. Lamport, The part-time parliament, ACM Transactions on Computer Systems 16 (1998), section 3,
-https://doi.org/10.1145/279227.279229. See also F. Schneider, Implementing fault-tolerant services
-using the state machine approach, ACM Computing Surveys 22 (1990), https://doi.org/10.1145/98163.98167.
 """
 
 from consensus_lab import Message
@@ -77,7 +71,12 @@ class Chosen(Message):
 
 
 class ReplicatedLog(Replica):
-    """One synod per slot. Each server runs one ballot at a time, in the first slot it has not learned."""
+    """One synod per slot. Each server runs one ballot at a time, in the first slot it has not learned.
+
+    References
+    ----------
+    L. Lamport, The part-time parliament (1998), section 3, https://doi.org/10.1145/279227.279229.
+    """
 
     # acceptor, per slot
     ballots: dict = {}  # slot -> the promised ballot: earlier ballots are ignored

@@ -1,8 +1,7 @@
 """A distributed write-once variable, stored on a single coordinator.
 
 Every node identifies the coordinator without communicating, by the bully rule: the highest ID wins. (The bully
-algorithm of Garcia-Molina, "Elections in a Distributed Computing System" (1982),
-https://doi.org/10.1109/TC.1982.1675885, also holds elections when that node fails. This protocol does not.)
+algorithm also holds elections when that node fails. This protocol does not.)
 
 It is safe because only one node initializes the variable, and only once. It blocks if that node crashes.
 """
@@ -45,7 +44,13 @@ def bully(nodes: Iterable[int]) -> int:
 
 
 class Coordinator(Node):
-    """Ask the coordinator. It takes the first value that it hears and tells everyone."""
+    """Ask the coordinator. It takes the first value that it hears and tells everyone.
+
+    References
+    ----------
+    The rule that the highest ID wins is from H. Garcia-Molina, Elections in a distributed computing system (1982),
+    https://doi.org/10.1109/TC.1982.1675885.
+    """
 
     value: object = None
 

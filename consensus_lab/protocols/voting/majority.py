@@ -24,7 +24,13 @@ class Voted(Message):
 
 
 class MajorityVote(Node):
-    """Vote for the first value heard. A value with more than half the votes wins."""
+    """Vote for the first value heard. A value with more than half the votes wins.
+
+    References
+    ----------
+    Majority quorums are from R. Thomas, A majority consensus approach to concurrency control for multiple copy
+    databases (1979), https://doi.org/10.1145/320071.320076.
+    """
 
     vote: object = None
     votes: dict = {}  # node -> value

@@ -1,8 +1,7 @@
 """The rotating coordinator: when one coordinator takes too long, it is the next node's turn.
 
 The round number determines the coordinator, and a node that times out moves to the next round. It is adapted from
-Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems" (1996), section 6.2,
-https://doi.org/10.1145/226643.226647, with a timer in place of their failure detector, ◇S. In round r
+Chandra and Toueg, with a timer in place of their failure detector, ◇S. In round r
 
 1. every node sends its estimate to the coordinator, with its stamp (the round in which the estimate was adopted);
 2. the coordinator waits for a majority of estimates and asks everyone to adopt the one with the latest stamp;
@@ -62,7 +61,13 @@ class Decision(Message):
 
 
 class RotatingCoordinator(Node):
-    """Nodes take turns as coordinator until a majority adopts one coordinator's value."""
+    """Nodes take turns as coordinator until a majority adopts one coordinator's value.
+
+    References
+    ----------
+    Adapted from T. Chandra and S. Toueg, Unreliable failure detectors for reliable distributed systems (1996), section
+    6.2, https://doi.org/10.1145/226643.226647.
+    """
 
     round: int = 0
     role: str | None = None  # "coordinator" in the rounds that this node leads

@@ -68,6 +68,11 @@ class Picture:
         -------
         Picture
             The figure as SVG.
+
+        Raises
+        ------
+        ValueError
+            If `figure` isn't a matplotlib figure, or `alt` is empty.
         """
         if not hasattr(figure, "savefig"):
             raise ValueError(f"figure must be a matplotlib Figure, got {figure!r:.60}")

@@ -295,6 +295,11 @@ class Exercise:
         offers to run the server in the playground.
     reference : (str, str), optional
         A Markdown page that the full window links to: its title, and its path from the notebook without ".md".
+
+    Raises
+    ------
+    ValueError
+        If there are no cases.
     """
 
     name: str

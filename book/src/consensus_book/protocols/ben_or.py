@@ -1,8 +1,6 @@
 """Ben-Or's randomized consensus: vote in rounds, and toss a coin when a round is inconclusive.
 
-This is Protocol A of Ben-Or, "Another Advantage of Free Choice: Completely Asynchronous Agreement Protocols" (1983),
-https://doi.org/10.1145/800221.806707. It tolerates f < n/2 crashes. A node can wait for at most n - f messages, which
-for the largest f is a majority.
+It tolerates f < n/2 crashes. A node can wait for at most n - f messages, which for the largest f is a majority.
 
 Each round has two phases. In the first, every node reports its value. In the second, a node suggests a value if more
 than half of *all* nodes reported it, and otherwise suggests nothing. A node that receives more than f suggestions
@@ -42,7 +40,13 @@ class Suggest(Message):
 
 
 class BenOr(Node):
-    """Report, suggest, and toss a coin if no value was suggested."""
+    """Report, suggest, and toss a coin if no value was suggested.
+
+    References
+    ----------
+    M. Ben-Or, Another advantage of free choice: completely asynchronous agreement protocols (1983), Protocol A,
+    https://doi.org/10.1145/800221.806707.
+    """
 
     round: int = 0
     value: object = None

@@ -22,12 +22,6 @@ Each key of a map can be an independent register, with no ordering between keys.
 transactions (`INSERT ... IF NOT EXISTS`, `UPDATE ... IF`) work similarly: each partition has a synod, whose proposer
 reads, checks the condition and proposes the update. Originally this took four round trips: prepare, read, propose and
 commit.
-
-References
-----------
-D. Rystsov, CASPaxos: replicated state machines without logs (2018), sections 2 and 3,
-https://arxiv.org/abs/1802.07000. On Cassandra: DataStax, Lightweight transactions,
-https://docs.datastax.com/en/hyper-converged-database/1.2/architecture/database-internals/lightweight-transactions.html.
 """
 
 from consensus_lab import Message
@@ -66,7 +60,16 @@ class First(Message):
 
 
 class Register(Server):
-    """A CASPaxos server: each ballot adopts the latest accepted state and applies a command to it."""
+    """A CASPaxos server: each ballot adopts the latest accepted state and applies a command to it.
+
+    References
+    ----------
+    D. Rystsov, CASPaxos: replicated state machines without logs (2018), sections 2 and 3,
+    https://arxiv.org/abs/1802.07000.
+
+    On Cassandra: DataStax, Lightweight transactions,
+    https://docs.datastax.com/en/hyper-converged-database/1.2/architecture/database-internals/lightweight-transactions.html.
+    """
 
     # acceptor
     promised: tuple[int, int] = NO_BALLOT  # earlier ballots are ignored

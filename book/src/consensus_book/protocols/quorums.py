@@ -1,7 +1,6 @@
 """The synod with quorums other than majorities.
 
-Safety requires only that every phase 1 quorum intersects every phase 2 quorum: see Howard, Malkhi and Spiegelman,
-"Flexible Paxos: quorum intersection revisited" (2016), https://arxiv.org/abs/1608.06696.
+Safety requires only that every phase 1 quorum intersects every phase 2 quorum.
 """
 
 from consensus_lab import ProtocolError
@@ -9,7 +8,13 @@ from consensus_lab.protocols import Synod, has_quorum
 
 
 class QuorumSynod(Synod):
-    """A synod with configurable quorums. Subclasses set `phase_1` and `phase_2` to quorum systems."""
+    """A synod with configurable quorums. Subclasses set `phase_1` and `phase_2` to quorum systems.
+
+    References
+    ----------
+    H. Howard, D. Malkhi and A. Spiegelman, Flexible Paxos: quorum intersection revisited (2016),
+    https://arxiv.org/abs/1608.06696.
+    """
 
     phase_1 = ()
     phase_2 = ()

@@ -7,13 +7,6 @@ term. Otherwise an earlier leader's change, unknown to it, could combine with it
 
 A non-member does not campaign and its vote does not count. It still answers requests, because it may have been added
 without knowing yet. A removed leader steps down once its removal is committed.
-
-References
-----------
-D. Ongaro, Consensus: bridging theory and practice, PhD thesis, Stanford University 2014, section 4.1 to 4.3,
-https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf. The condition on the leader's own term is from: D.
-Ongaro, bug in single-server membership changes, raft-dev mailing list, 10 July 2015. Section 6 of the Raft paper,
-https://raft.github.io/raft.pdf, describes joint consensus, which allows arbitrary changes.
 """
 
 from consensus_lab import Message, ProtocolError
@@ -49,7 +42,19 @@ class RemoveServer(Message):
 
 
 class MembershipRaft(Raft):
-    """Raft with single-server membership changes. The first `initial` nodes are the initial members."""
+    """Raft with single-server membership changes. The first `initial` nodes are the initial members.
+
+    References
+    ----------
+    D. Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), sections 4.1 to 4.3,
+    https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
+
+    The condition on the leader's own term is from D. Ongaro, Bug in single-server membership changes (2015),
+    https://groups.google.com/d/msg/raft-dev/t4xj6dJTP6E/d2D9LrWRza8J.
+
+    Section 6 of the Raft paper, https://raft.github.io/raft.pdf, describes joint consensus, which allows arbitrary
+    changes.
+    """
 
     initial = 3
 

@@ -5,14 +5,6 @@ first checks that it could win. That alone can stall the cluster: a leader that 
 few followers, which then reject every other candidate. `CheckQuorum` makes such a leader step down.
 
 Neither needs a clock. A follower considers its leader alive until its election timer fires.
-
-References
-----------
-D. Ongaro, Consensus: bridging theory and practice, PhD thesis, Stanford University 2014, sections 9.6 and 6.2,
-https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
-
-H. Howard, I. Abraham, Raft does not guarantee liveness in the face of network faults, 2020,
-https://decentralizedthoughts.github.io/2020-12-12-raft-liveness-full-omission/.
 """
 
 from consensus_lab import Message
@@ -56,7 +48,13 @@ class PreVoteReply(InTerm):
 
 
 class PreVote(Raft):
-    """Raft whose servers enter a new term only if a majority would vote for them (section 9.6)."""
+    """Raft whose servers enter a new term only if a majority would vote for them.
+
+    References
+    ----------
+    D. Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), section 9.6,
+    https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
+    """
 
     pre_votes: set = set()  # the servers that would vote for it
 
@@ -100,7 +98,16 @@ class PreVote(Raft):
 
 
 class CheckQuorum(PreVote):
-    """Raft with `PreVote` whose leader steps down if a majority does not answer its heartbeats (section 6.2)."""
+    """Raft with `PreVote` whose leader steps down if a majority does not answer its heartbeats.
+
+    References
+    ----------
+    D. Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), section 6.2,
+    https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
+
+    H. Howard and I. Abraham, Raft does not guarantee liveness in the face of network faults (2020),
+    https://decentralizedthoughts.github.io/2020-12-12-raft-liveness-full-omission/.
+    """
 
     active_followers: set = set()  # the servers that have answered the leader since the last check
 

@@ -11,12 +11,6 @@ know which of its entries are committed.
 3. `LeaseReadRaft` avoids most round trips. A server that confirms a leader promises not to vote for a while, and the
    leader skips confirmation for a slightly shorter time. Safety now depends on bounded clock drift, and the
    promise must outlast a restart.
-
-References
-----------
-D. Ongaro, Consensus: bridging theory and practice, PhD thesis, Stanford University 2014, section 6.4,
-https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf. Section 8 of the Raft paper,
-https://raft.github.io/raft.pdf, describes quorum reads.
 """
 
 from consensus_book.protocols.raft_extensions.confirmed_reads import ConfirmedReads
@@ -63,7 +57,16 @@ class LocalReadRaft(Raft):
 
 
 class QuorumReadRaft(LocalReadRaft, ConfirmedReads):
-    """The leader answers a read after a majority confirms its leadership and its log is applied."""
+    """The leader answers a read after a majority confirms its leadership and its log is applied.
+
+    References
+    ----------
+    D. Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), section 6.4,
+    https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
+
+    D. Ongaro and J. Ousterhout, In search of an understandable consensus algorithm (extended version, 2014), section 8,
+    https://raft.github.io/raft.pdf.
+    """
 
     def read(self, entry):
         self.postpone(entry, self.last_index())
@@ -89,7 +92,13 @@ class QuorumReadRaft(LocalReadRaft, ConfirmedReads):
 
 
 class LeaseReadRaft(QuorumReadRaft):
-    """Each confirmation grants the leader a lease, during which reads need no further confirmation."""
+    """Each confirmation grants the leader a lease, during which reads need no further confirmation.
+
+    References
+    ----------
+    D. Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), section 6.4,
+    https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
+    """
 
     lease_request: int = 0  # the confirmation request that started the current lease, or 0
     lease_granted: bool = False  # whether it has promised a leader not to vote

@@ -6,11 +6,6 @@ entries that a follower needs. If the follower has the snapshot's last entry, it
 it discards its whole log.
 
 Snapshots include the client sessions, so that retries are still deduplicated.
-
-References
-----------
-D. Ongaro, J. Ousterhout, In search of an understandable consensus algorithm (extended version), USENIX ATC 2014,
-section 7 and Figure 13, https://raft.github.io/raft.pdf.
 """
 
 from consensus_lab.protocols import ExactlyOnce, Raft
@@ -30,7 +25,13 @@ class InstallSnapshot(InTerm):
 
 
 class SnapshotRaft(Raft):
-    """Raft whose servers store a snapshot and only the log entries that follow it."""
+    """Raft whose servers store a snapshot and only the log entries that follow it.
+
+    References
+    ----------
+    D. Ongaro and J. Ousterhout, In search of an understandable consensus algorithm (extended version, 2014), section 7
+    and Figure 13, https://raft.github.io/raft.pdf.
+    """
 
     base: int = 0  # the index of the last entry that the snapshot replaces
     base_term: int = 0  # the term of that entry

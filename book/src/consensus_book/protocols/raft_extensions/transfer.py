@@ -2,11 +2,6 @@
 
 The leader stops accepting commands, brings its successor's log up to date, and tells it to campaign immediately. If the
 successor does not take over in time, the leader resumes. Safety is unaffected, since any server may always campaign.
-
-References
-----------
-D. Ongaro, Consensus: bridging theory and practice, PhD thesis, Stanford University 2014, section 3.10,
-https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
 """
 
 from consensus_lab import Message
@@ -29,7 +24,13 @@ class TimeoutNow(InTerm):
 
 
 class TransferRaft(Raft):
-    """Raft with transfer of leadership."""
+    """Raft with transfer of leadership.
+
+    References
+    ----------
+    D. Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), section 3.10,
+    https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
+    """
 
     transfer_target: int | None = None  # the target of the transfer in progress
 
