@@ -4,6 +4,8 @@
 //
 // A place is a point in one of the article's blocks, and the height at which the window shows it.
 // Whenever the page changes size, we scroll that point back to that height.
+//
+// The place also tells which way the reader is scrolling, which hides and shows a phone's header.
 (() => {
   const article = document.querySelector("article");
   if (!article) return; // the search page
@@ -71,13 +73,24 @@
     layout = measure();
   }
 
+  const setHeaderHidden = (isHidden) =>
+    document.documentElement.toggleAttribute("data-header-hidden", isHidden);
+
+  function followScroll() {
+    const distance = scrollY - (layout?.scrollY ?? 0);
+    // A scroll that leaves the text where it was only makes up for a change of height above it.
+    const hasTextMoved = !place || Math.abs(getDrift()) >= 1;
+    if (distance && hasTextMoved) setHeaderHidden(distance > 0);
+    moveTo(findPlace());
+  }
+
   function handleScroll() {
     const now = measure();
     if (layout && now.width !== layout.width) return; // `handleResize` comes next.
     // A scroll that the change in height can account for is the browser's, and not the reader's.
     const isReflow =
       isPinned && Math.abs(now.scrollY - layout.scrollY) <= Math.abs(now.height - layout.height);
-    if (!isReflow) moveTo(findPlace());
+    if (!isReflow) followScroll();
   }
 
   function handleResize() {
@@ -85,7 +98,7 @@
     if (innerWidth !== layout.width) isPinned = true;
     // If the page has scrolled in this frame, the browser or a widget has chosen what to show.
     if (isPinned || scrollY === layout.scrollY) restore();
-    else moveTo(findPlace());
+    else followScroll();
   }
 
   /** Keep what the reader is using where it is, whatever grows or shrinks as a result. */
@@ -101,6 +114,12 @@
     heading = target;
     isPinned = true;
     restore();
+  }
+
+  /** The header would cover the label of a widget that a link has scrolled to. */
+  function handleLinkedWidget() {
+    moveTo(findPlace());
+    setHeaderHidden(true);
   }
 
   function handleHashChange() {
@@ -136,6 +155,7 @@
   new ResizeObserver(handleResize).observe(document.body);
   addEventListener("scroll", handleScroll);
   addEventListener("hashchange", handleHashChange);
+  document.addEventListener("linked-widget", handleLinkedWidget); // from web/lab/hosts/links.ts
   for (const type of ["pointerdown", "keydown"]) addEventListener(type, handleInput, true);
   addEventListener("pagehide", save);
   document.addEventListener("visibilitychange", save); // A phone may discard a hidden tab.

@@ -8,7 +8,7 @@ import { Icon } from "#lab/ui/icons.tsx";
 import type { ResultProps } from "./model.ts";
 import type { CheckResult, Status } from "./payload.ts";
 import { Disclosure } from "./prose.tsx";
-import { Replay, type ReplayProps, StepButton } from "./replay.tsx";
+import { Replay, type ReplayProps, scrollToPicture, StepButton } from "./replay.tsx";
 
 const ICONS = { holds: "check", violated: "cross", inconclusive: "question", noted: "bulb" };
 const FUZZ_TOOLTIP = "Try thousands of random schedules, biased toward common bugs";
@@ -34,7 +34,12 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
     const isWaiting = findFocused(element.current!.closest(".cl-task")) && !isStale;
     if (!isWaiting || checked.line) return; // For an error, the editor scrolls to its line instead.
     // The figure has its height by the next frame.
-    requestAnimationFrame(() => element.current?.scrollIntoView({ block: "nearest" }));
+    requestAnimationFrame(() => {
+      if (!element.current) return;
+      element.current.scrollIntoView({ block: "nearest" });
+      // After a pass, the way to the next exercise matters more than the run.
+      if (!props.children) scrollToPicture(element.current);
+    });
   }, []);
 
   /** Turn each "step 7" in a text into a button that shows that step. */

@@ -1,8 +1,7 @@
 /* Decides where a figure lists its steps, and how tall its pictures are. Lengths are in pixels. */
 
 import { clamp } from "../shared/values.ts";
-import { chooseBoard } from "../views/views.ts";
-import { type FigurePayload, getFirstScene } from "./payload.ts";
+import type { FigurePayload } from "./payload.ts";
 
 const NARROW_WIDTH = 560; // as in figure.css; two runs are stacked below this
 /** The least width at which the steps are listed beside the pictures. */
@@ -12,7 +11,7 @@ const BELOW: Room = { width: 620, windowHeight: 700 };
 const MAX_HEIGHT = { wide: 556, aboveList: 480, narrow: 680, stacked: 790 };
 /** A narrow figure shrinks to fit the window, but no further than this. */
 const MIN_NARROW_HEIGHT = 610;
-const PAGE_HEADER_HEIGHT = 50;
+const LINK_LABEL_HEIGHT = 29; // as in ui.css, plus the figure's borders
 const EXPERIMENT_HEIGHT = { wide: 80, narrow: 135 }; // left for the sliders and the outcome
 
 interface Room {
@@ -48,10 +47,6 @@ export function getPaneHeight(
 }
 
 function getNarrowHeight(payload: FigurePayload, { windowHeight }: Room) {
-  const available = windowHeight - PAGE_HEADER_HEIGHT;
-  if (payload.entries.length === 1) return clamp(available, MIN_NARROW_HEIGHT, MAX_HEIGHT.narrow);
-  // Of the views that two runs can have, only cards stay legible in less room.
-  const view = payload.view ?? chooseBoard(getFirstScene(payload));
-  if (view !== "cards") return MAX_HEIGHT.stacked;
-  return clamp(available, MIN_NARROW_HEIGHT, MAX_HEIGHT.stacked);
+  const maxHeight = payload.entries.length > 1 ? MAX_HEIGHT.stacked : MAX_HEIGHT.narrow;
+  return clamp(windowHeight - LINK_LABEL_HEIGHT, MIN_NARROW_HEIGHT, maxHeight);
 }

@@ -11,15 +11,15 @@ const MISSING_TARGET = "Your link is to a figure or an example that is no longer
 
 /** The parts of a payload that have IDs. An experiment has `frames`. */
 interface Linkable {
-  entries?: { id: string }[];
+  entries?: { id: string; title?: string }[];
   frames?: { figure?: Linkable }[];
 }
 
 const getId = (query: URLSearchParams) => ID_KEYS.map((key) => query.get(key)).find(Boolean);
 
-function hasId({ entries = [], frames = [] }: Linkable, id?: string | null): boolean {
-  if (entries.some((entry) => entry.id === id)) return true;
-  return frames.some(({ figure }) => figure && hasId(figure, id));
+function findEntry({ entries = [], frames = [] }: Linkable, id?: string | null) {
+  const framed = frames.flatMap(({ figure }) => figure?.entries ?? []);
+  return [...entries, ...framed].find((entry) => entry.id === id);
 }
 
 function isInView(element: HTMLElement) {
@@ -39,6 +39,20 @@ function showMissingTarget() {
   document.querySelector("main")!.prepend(notice);
 }
 
+/** Name a linked figure and its site, because on a phone the figure fills the screen. */
+function showLabel(element: HTMLElement, title = "") {
+  const site = document.querySelector<HTMLMetaElement>("meta[name=application-name]");
+  const heading = document.createElement("b");
+  heading.textContent = title;
+  const source = document.createElement("span");
+  source.textContent = site?.content ?? "";
+  const label = document.createElement("div");
+  label.className = "cl-stage cl-link-label";
+  label.append(heading, source);
+  document.querySelector(".cl-link-label")?.remove();
+  element.before(label);
+}
+
 /** Return the page's widgets in document order, apart from those inside another widget. */
 export const listWidgets = () => [
   ...document.querySelectorAll<HTMLElement>("[data-widget]:not([data-widget] *)"),
@@ -49,7 +63,7 @@ export function createLinks(getPayload: (element: HTMLElement) => Promise<Linkab
   async function findWidgets(id?: string | null) {
     const elements = listWidgets();
     const payloads = await Promise.all(elements.map((one) => getPayload(one).catch(() => null)));
-    return elements.filter((_, i) => hasId(payloads[i] ?? {}, id));
+    return elements.filter((_, i) => findEntry(payloads[i] ?? {}, id));
   }
 
   /** Return a widget's `Address` (see ui/mount.tsx): its key for storage, and a maker of links. */
@@ -82,7 +96,9 @@ export function createLinks(getPayload: (element: HTMLElement) => Promise<Linkab
     if (!element) return showMissingTarget();
     if (isReturning && !isInView(element)) return;
     const widget = await mount(element);
+    if (query.has("figure")) showLabel(element, findEntry(await getPayload(element), id)!.title);
     if (!isReturning) element.scrollIntoView({ block: "start" });
+    document.dispatchEvent(new Event("linked-widget")); // for book/_static/reading_place.js
     if (widget?.handle?.openLink(query) === false) showMissingTarget();
   }
   return { getAddress, follow };

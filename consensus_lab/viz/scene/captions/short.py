@@ -1,7 +1,7 @@
 """Tell the *story* of a step: the short caption that figures use.
 
 A figure's cards already show the state, so a story says only who heard what, and what it did: "B hears Prepare 1A from
-A and replies with Promise." Explore and the editor show the full caption instead; see `full`.
+A and replies with Promise." Explore and a large editor show the full caption instead; see `full`.
 """
 
 from collections.abc import Iterator

@@ -25,6 +25,7 @@ const MIN_PITCH = { forWord: 56, forWideGap: 30, forTwoDigits: 19 };
  */
 const MIN_WIDTH = { forLargeFont: 56, forTruncatedCommand: 42, forTermPrefix: 22 };
 const LINE_HEIGHT = 16;
+const MIN_HEIGHT_FOR_TWO_LINES = 26;
 
 type TableContext = Pick<Context, "run" | "ruler">;
 
@@ -125,7 +126,7 @@ function drawEntry(context: TableContext, box: Box, entry: Entry | undefined, is
   const { stamp = "", command, isCommitted } = entry ?? {};
   const isEmpty = command === undefined;
   const fontSize = width < MIN_WIDTH.forLargeFont ? 12 : 13;
-  const lines = fitText(context, stamp, command ?? "", width, fontSize);
+  const lines = fitText(context, stamp, command ?? "", box, fontSize);
 
   function drawLine(line: string, row: number) {
     const y = 4.5 + LINE_HEIGHT * row - (LINE_HEIGHT / 2) * (lines.length - 1);
@@ -147,15 +148,19 @@ function drawEntry(context: TableContext, box: Box, entry: Entry | undefined, is
   );
 }
 
-/** Return the lines of text in an entry. A narrow one shows only its term. */
+/** Return the lines of text in an entry. A narrow one shows only its term, and a low one has one line. */
 function fitText(
   { ruler }: TableContext,
   stamp: string,
   command: string,
-  width: number,
+  { width, height }: Box,
   fontSize: number,
 ) {
   const room = width - 3;
+  if (height < MIN_HEIGHT_FOR_TWO_LINES) {
+    const line = `${stamp} ${command}`.trim();
+    return line ? [ruler.truncate(line, room, fontSize, 650)] : [];
+  }
   const lines = [width < MIN_WIDTH.forTermPrefix ? stamp.replace(/^T/, "") : stamp];
   if (width >= MIN_WIDTH.forTruncatedCommand || ruler.width(command, fontSize, 650) <= room)
     lines.push(ruler.truncate(command, room, fontSize, 650));

@@ -16,11 +16,18 @@ import type { Context } from "../view.ts";
 import { createNode, layOutLabels, type Tint } from "./node.ts";
 import { layOutTally } from "./tally.ts";
 
-/** Narrower rings have all their labels above and below the nodes. */
+/** Narrower rings have all their labels above and below the nodes, unless they are short. */
 export const WIDE_WIDTH = 520;
 const WIDE_ZOOM = 1.3; // of the tally and the outcome, which are the point
-const HEIGHTS = { min: 200, max: 330 };
+const HEIGHTS = { min: 140, max: 330 };
+/** A ring with less height has small nodes with their labels beside them, so that it stays round. */
+const SHORT_HEIGHT = 200;
 const MAX_HALF_WIDTH = 215;
+/** From a node to the label beside it, from that to the side, and from a node to the top or bottom. */
+const GAPS = {
+  normal: { label: 16, side: 10, vertical: 20 },
+  short: { label: 8, side: 0, vertical: 8 },
+};
 const BEND = 20; // of a route
 const BORDER_REACH = 1.4; // from the center, relative to the gap that a border passes through
 
@@ -37,21 +44,25 @@ interface Ring {
   radius: number;
   labelSize: Size;
   isWide: boolean;
+  isShort: boolean;
 }
 
 export function createRing(context: Context, { getTint, heights = HEIGHTS }: Options = {}): Board {
   const { run, width, maxHeight } = context;
   const isWide = width >= WIDE_WIDTH;
-  const radius = chooseRadius(run.nodeCount, isWide);
   const { fields, size: labelSize } = layOutLabels(context, isWide);
-  const ring = { nodeCount: run.nodeCount, radius, labelSize, isWide };
 
   const zoom = isWide ? WIDE_ZOOM : 1;
   const tally = layOutTally({ ...context, width: width / zoom });
   const labelRowHeight = zoom * measureLabelRow(context);
   const footerHeight = zoom * tally.height + labelRowHeight + 8;
+  const canBeShort = !isWide && run.nodeCount <= 5;
+  const leastHeight = canBeShort ? heights.min : Math.max(heights.min, SHORT_HEIGHT);
+  const isShort = Math.max(maxHeight - footerHeight, leastHeight) < SHORT_HEIGHT;
+  const radius = isShort ? 16 : chooseRadius(run.nodeCount, isWide);
+  const ring = { nodeCount: run.nodeCount, radius, labelSize, isWide, isShort };
   const isCrowded = !isWide && run.nodeCount >= 6 && fields.flat().length > 0;
-  const minHeight = isCrowded ? measureCrowdedRing(ring) : heights.min;
+  const minHeight = isCrowded ? measureCrowdedRing(ring) : leastHeight;
   const height = Math.ceil(clamp(maxHeight, minHeight + footerHeight, heights.max + footerHeight));
 
   const { boxes, labels } = placeNodes(ring, { width, height: height - footerHeight });
@@ -111,16 +122,18 @@ function measureCrowdedRing({ nodeCount, radius, labelSize }: Ring) {
 }
 
 /** Return the box of each node and of its label, within an area. */
-function placeNodes({ nodeCount, radius, labelSize, isWide }: Ring, area: Size) {
+function placeNodes({ nodeCount, radius, labelSize, isWide, isShort }: Ring, area: Size) {
   const directions = listDirections(nodeCount);
-  const hasLabelBeside = (direction: Point) => isWide && Math.abs(direction.x) > 0.3;
+  const hasLabelBeside = (direction: Point) => isShort || (isWide && Math.abs(direction.x) > 0.3);
+  const gap = isShort ? GAPS.short : GAPS.normal;
 
   // Leave room for the labels on each side.
   const stacked = directions.filter((direction) => !hasLabelBeside(direction));
-  const getMargin = (hasLabel: boolean) => radius + (hasLabel ? labelSize.height + 13 : 20);
+  const getMargin = (hasLabel: boolean) =>
+    radius + (hasLabel ? labelSize.height + 13 : gap.vertical);
   const top = getMargin(stacked.some(({ y }) => y < 0));
   const bottom = area.height - getMargin(stacked.some(({ y }) => y > 0));
-  const sideMargin = isWide ? radius + labelSize.width + 26 : 52;
+  const sideMargin = isWide || isShort ? radius + gap.label + labelSize.width + gap.side : 52;
   const halfWidth = Math.min(area.width / 2 - sideMargin, MAX_HALF_WIDTH);
 
   const xs = stretch(
@@ -137,7 +150,7 @@ function placeNodes({ nodeCount, radius, labelSize, isWide }: Ring, area: Size) 
   const labels = boxes.map(({ x, y }, node): Box => {
     const direction = directions[node];
     if (hasLabelBeside(direction)) {
-      const dx = Math.sign(direction.x) * (radius + 16 + labelSize.width / 2);
+      const dx = (direction.x < 0 ? -1 : 1) * (radius + gap.label + labelSize.width / 2);
       return { ...labelSize, x: x + dx, y };
     }
     const dy = radius + 9 + labelSize.height / 2;
