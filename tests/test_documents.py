@@ -23,3 +23,10 @@ def test_mentioned_paths_exist(document):
 def test_relative_links_resolve(document):
     links = re.findall(r"\]\(([^)#:]+)\)", document.read_text(encoding="utf-8"))
     assert [path for path in links if not (document.parent / path).exists()] == []
+
+
+def test_tests_named_in_the_architecture_overview_exist():
+    overview = (ROOT / "docs/architecture.md").read_text(encoding="utf-8")
+    tests = re.findall(r"\[`(test_\w+)`\]\(\.\./(\S+?)\)", overview)
+    assert tests
+    assert [name for name, path in tests if f"def {name}(" not in (ROOT / path).read_text(encoding="utf-8")] == []

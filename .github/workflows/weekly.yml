@@ -41,3 +41,18 @@ jobs:
         with:
           python-version: "3.13"
       - run: make soak
+
+  newest-jupyter:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
+        with:
+          python-version: "3.13"
+      - run: make browser html
+      # Don't use make after this step, because it can reinstall the pinned versions.
+      - run: .venv/bin/pip install --upgrade jupyterlab ipywidgets jupyterlab-widgets anywidget
+      - run: .venv/bin/pytest -v -m '' tests/jupyterlab/test_lab.py -k 'not installed_versions'

@@ -136,6 +136,11 @@ def test_pages_without_widgets_omit_widget_scripts(site, page):
     assert page.locator("script[src*='/widgets-']").count() == 0
 
 
+def test_pages_omit_the_scripts_of_unused_extensions(book):
+    html = (book / "book/glossary.html").read_text(encoding="utf-8")
+    assert [name for name in ("thebe", "togglebutton") if name in html.lower()] == []
+
+
 def test_root_redirects_to_first_page(site, page):
     page.goto(f"{site}/")
     page.wait_for_url(f"{site}/{PAGES[0]}")

@@ -61,7 +61,9 @@ def test_python_starts_once_from_the_snapshot(new_page, site, book, device):
     page, urls = new_page(user_agent=f"Mozilla/5.0 ({device}) AppleWebKit/605.1.15 Safari/604.1"), []
     page.context.on("request", lambda request: urls.append(request.url))
     connect_pyodide(page, site, book)
-    reply = page.evaluate("run => request({ type: 'seed', run, seed: 11 })", first_run(book))
+    source = "import sys; assert not sys.flags.hash_randomization"  # Only the snapshot is made with PYTHONHASHSEED=0.
+    message = {"type": "seed", "run": first_run(book), "seed": 11}
+    reply = page.evaluate("([message, source]) => request(message, { source })", [message, source])
     assert "scene" in reply
     assert [sum(url.endswith(suffix) for url in urls) for suffix in (".memory", "pyodide.asm.wasm")] == [1, 1]
 

@@ -64,6 +64,13 @@ from consensus_lab.widgets import Experiment, Figure
 display(Exercise("off_by_one"))
 Experiment(lambda nodes: Figure(simulate(System(MajorityVote, nodes, {0: "red"}))), nodes=[3, 5])
 """
+STAGE = """
+from consensus_lab import System, simulate
+from consensus_lab.protocols import MajorityVote
+from consensus_lab.widgets import Stage
+
+Stage(simulate(System(MajorityVote, 3, {0: "red"})))
+"""
 RAFT = "from consensus_book.widgets import Exercise\nExercise('write_raft')"
 ANSWER = f"""{CATALOG["hand_over"].starter}
 from consensus_book.exercises import CATALOG
@@ -87,6 +94,7 @@ def lab(tmp_path_factory):
         "answer": ANSWER,
         "raft": RAFT,
         "slow_start": SLOW_START,
+        "stage": STAGE,
     }
     for name, source in sources.items():
         notebook = nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(source)], metadata=METADATA)

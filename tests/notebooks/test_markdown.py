@@ -1,11 +1,13 @@
 """The pages that a notebook reader sees need no Markdown extension, and the book still links them."""
 
 import re
-from unittest.mock import patch
+from unittest.mock import Mock, call, patch
 
 import nbformat
+import pybtex.plugin
 import pytest
 
+from book._extensions import book_links
 from book._extensions.book_links import convert_glossary, convert_links
 from tools.notebooks import BOOK, NOTEBOOKS
 
@@ -99,3 +101,12 @@ def test_unknown_citation_is_an_error():
 def test_glossary_keeps_synonyms_and_surrounding_text():
     plain = "Before\n\n### a\n### b\n\nOne.\n\n### c\n\nTwo.\n\nAfter\n"
     assert convert_glossary(plain) == "Before\n\n```{glossary}\na\nb\n  One.\n\nc\n  Two.\n```\n\nAfter\n"
+
+
+def test_pybtex_finds_its_plugins_through_the_cache(monkeypatch):
+    scan = Mock(wraps=pybtex.plugin.entry_points)
+    monkeypatch.setattr(pybtex.plugin, "entry_points", scan)
+    book_links.setup(Mock())
+    for _ in range(2):
+        pybtex.plugin.find_plugin("pybtex.style.names", "plain")
+    assert scan.call_args_list.count(call(group="pybtex.style.names", name="plain")) == 1
