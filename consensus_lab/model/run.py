@@ -288,7 +288,7 @@ class Run(RichDisplayMixin):
 
         References
         ----------
-        L. Lamport, Time, clocks, and the ordering of events in a distributed system, Communications of the ACM 21
+        Lamport, Time, clocks, and the ordering of events in a distributed system, Communications of the ACM 21
         (1978), https://doi.org/10.1145/359545.359563.
 
         Examples

@@ -36,7 +36,7 @@ def at_least(count: int, n: int) -> QuorumSystem:
 
     References
     ----------
-    H. Howard, D. Malkhi and A. Spiegelman, Flexible Paxos: quorum intersection revisited (2016),
+    Howard, Malkhi and Spiegelman, Flexible Paxos: quorum intersection revisited (2016),
     https://arxiv.org/abs/1608.06696.
 
     Examples
@@ -69,7 +69,7 @@ def majorities(n: int) -> QuorumSystem:
 
     References
     ----------
-    R. Thomas, A majority consensus approach to concurrency control for multiple copy databases (1979),
+    Thomas, A majority consensus approach to concurrency control for multiple copy databases (1979),
     https://doi.org/10.1145/320071.320076.
 
     Examples

@@ -101,7 +101,7 @@ class Machine:
 
     References
     ----------
-    F. Schneider, Implementing fault-tolerant services using the state machine approach (1990),
+    Schneider, Implementing fault-tolerant services using the state machine approach (1990),
     https://doi.org/10.1145/98163.98167.
     """
 
@@ -251,7 +251,7 @@ class ExactlyOnce(Machine):
 
     References
     ----------
-    D. Ongaro and J. Ousterhout, In search of an understandable consensus algorithm (extended version, 2014), section 8,
+    Ongaro and Ousterhout, In search of an understandable consensus algorithm (extended version, 2014), section 8,
     https://raft.github.io/raft.pdf.
 
     Examples

@@ -21,7 +21,7 @@ class WriteOnce(ABC):
 
     References
     ----------
-    M. Herlihy, Wait-free synchronization (1991), https://doi.org/10.1145/114005.102808.
+    Herlihy, Wait-free synchronization (1991), https://doi.org/10.1145/114005.102808.
     """
 
     @abstractmethod

@@ -90,7 +90,7 @@ def explore(
 
     References
     ----------
-    The search for fair cycles follows E. Emerson and C. Lei, Modalities for model checking (1987),
+    The search for fair cycles follows Emerson and Lei, Modalities for model checking (1987),
     https://doi.org/10.1016/0167-6423(87)90036-0.
 
     Examples

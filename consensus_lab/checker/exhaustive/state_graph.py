@@ -214,7 +214,7 @@ class StateGraph(ReportDisplayMixin):
 
         References
         ----------
-        M. Fischer, N. Lynch and M. Paterson, Impossibility of distributed consensus with one faulty process (1985),
+        Fischer, Lynch and Paterson, Impossibility of distributed consensus with one faulty process (1985),
         section 3, https://doi.org/10.1145/3149.214121.
         """
         possible = self._valencies[self._require_vector(configuration)]
@@ -236,7 +236,7 @@ class StateGraph(ReportDisplayMixin):
 
         References
         ----------
-        These are the forks and hooks of T. Chandra, V. Hadzilacos and S. Toueg, The weakest failure detector for
+        These are the forks and hooks of Chandra, Hadzilacos and Toueg, The weakest failure detector for
         solving consensus (1996), section 6, https://doi.org/10.1145/234533.234549.
         """
         covered = self._search.queue[: self._checker.covered]

@@ -160,12 +160,12 @@ def fuzz(
 
     References
     ----------
-    S. Burckhardt et al., A randomized scheduler with probabilistic guarantees of finding bugs (2010), section 2,
+    Burckhardt et al., A randomized scheduler with probabilistic guarantees of finding bugs (2010), section 2,
     https://doi.org/10.1145/1736020.1736040.
 
-    M. Emmi, S. Qadeer and Z. Rakamaric, Delay-bounded scheduling (2011), https://doi.org/10.1145/1926385.1926432.
+    Emmi, Qadeer and Rakamaric, Delay-bounded scheduling (2011), https://doi.org/10.1145/1926385.1926432.
 
-    A. Zeller and R. Hildebrandt, Simplifying and isolating failure-inducing input (2002),
+    Zeller and Hildebrandt, Simplifying and isolating failure-inducing input (2002),
     https://doi.org/10.1109/32.988498.
 
     Examples

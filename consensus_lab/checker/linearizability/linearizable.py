@@ -35,7 +35,7 @@ class Linearizable(Property):
 
     References
     ----------
-    M. Herlihy and J. Wing, Linearizability: a correctness condition for concurrent objects (1990),
+    Herlihy and Wing, Linearizability: a correctness condition for concurrent objects (1990),
     https://doi.org/10.1145/78969.78972.
     """
 

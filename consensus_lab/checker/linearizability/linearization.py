@@ -122,9 +122,9 @@ def linearize(history: Iterable[Operation], machine: Specification) -> Lineariza
 
     References
     ----------
-    J. Wing and C. Gong, Testing and verifying concurrent objects (1993), https://doi.org/10.1006/jpdc.1993.1015.
+    Wing and Gong, Testing and verifying concurrent objects (1993), https://doi.org/10.1006/jpdc.1993.1015.
 
-    G. Lowe, Testing for linearizability (2017), https://doi.org/10.1002/cpe.3928.
+    Lowe, Testing for linearizability (2017), https://doi.org/10.1002/cpe.3928.
     """
     history = tuple(history)
     found = _search_objects(_partition_by_key(history, machine), machine)

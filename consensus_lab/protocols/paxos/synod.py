@@ -85,9 +85,9 @@ class Synod(Node):
 
     References
     ----------
-    L. Lamport, The part-time parliament (1998), section 2, https://doi.org/10.1145/279227.279229.
+    Lamport, The part-time parliament (1998), section 2, https://doi.org/10.1145/279227.279229.
 
-    L. Lamport, Paxos made simple (2001), section 2, https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
+    Lamport, Paxos made simple (2001), section 2, https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
     """
 
     # acceptor

@@ -33,7 +33,7 @@ class EagerSynod(Synod):
 
     References
     ----------
-    L. Lamport, Paxos made simple (2001), section 2.2, https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
+    Lamport, Paxos made simple (2001), section 2.2, https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
     """
 
     def receive(self, sender, message):
@@ -56,7 +56,7 @@ class BackoffSynod(EagerSynod):
 
     References
     ----------
-    L. Lamport, Paxos made simple (2001), section 2.4, https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
+    Lamport, Paxos made simple (2001), section 2.4, https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
     """
 
     waits = (1.0, 2.0, 3.0, 4.0, 5.0, 6.0, 7.0, 8.0)
@@ -73,7 +73,7 @@ class LeaderSynod(Synod):
 
     References
     ----------
-    L. Lamport, Paxos made simple (2001), section 2.4, https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
+    Lamport, Paxos made simple (2001), section 2.4, https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
     """
 
     def propose(self, value):

@@ -35,7 +35,7 @@ def with_history(protocol: type) -> type:
 
     References
     ----------
-    M. Abadi and L. Lamport, The existence of refinement mappings (1991), https://doi.org/10.1016/0304-3975(91)90224-P.
+    Abadi and Lamport, The existence of refinement mappings (1991), https://doi.org/10.1016/0304-3975(91)90224-P.
     """
 
     class WithHistory(protocol):

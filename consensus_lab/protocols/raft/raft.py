@@ -48,7 +48,7 @@ class Raft(Service):
 
     References
     ----------
-    D. Ongaro and J. Ousterhout, In search of an understandable consensus algorithm (extended version, 2014), sections 5
+    Ongaro and Ousterhout, In search of an understandable consensus algorithm (extended version, 2014), sections 5
     and 8, https://raft.github.io/raft.pdf.
     """
 

@@ -36,7 +36,7 @@ class Client(Node):
 
     References
     ----------
-    A. Birrell and B. Nelson, Implementing remote procedure calls (1984), section 3.4,
+    Birrell and Nelson, Implementing remote procedure calls (1984), section 3.4,
     https://doi.org/10.1145/2080.357392.
     """
 

@@ -75,7 +75,7 @@ class ReplicatedLog(Replica):
 
     References
     ----------
-    L. Lamport, The part-time parliament (1998), section 3, https://doi.org/10.1145/279227.279229.
+    Lamport, The part-time parliament (1998), section 3, https://doi.org/10.1145/279227.279229.
     """
 
     # acceptor, per slot

@@ -48,7 +48,7 @@ class Coordinator(Node):
 
     References
     ----------
-    The rule that the highest ID wins is from H. Garcia-Molina, Elections in a distributed computing system (1982),
+    The rule that the highest ID wins is from Garcia-Molina, Elections in a distributed computing system (1982),
     https://doi.org/10.1109/TC.1982.1675885.
     """
 

@@ -28,7 +28,7 @@ class MajorityVote(Node):
 
     References
     ----------
-    Majority quorums are from R. Thomas, A majority consensus approach to concurrency control for multiple copy
+    Majority quorums are from Thomas, A majority consensus approach to concurrency control for multiple copy
     databases (1979), https://doi.org/10.1145/320071.320076.
     """
 

@@ -65,7 +65,7 @@ class RotatingCoordinator(Node):
 
     References
     ----------
-    Adapted from T. Chandra and S. Toueg, Unreliable failure detectors for reliable distributed systems (1996), section
+    Adapted from Chandra and Toueg, Unreliable failure detectors for reliable distributed systems (1996), section
     6.2, https://doi.org/10.1145/226643.226647.
     """
 

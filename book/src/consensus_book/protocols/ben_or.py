@@ -44,7 +44,7 @@ class BenOr(Node):
 
     References
     ----------
-    M. Ben-Or, Another advantage of free choice: completely asynchronous agreement protocols (1983), Protocol A,
+    Ben-Or, Another advantage of free choice: completely asynchronous agreement protocols (1983), Protocol A,
     https://doi.org/10.1145/800221.806707.
     """
 

@@ -64,7 +64,7 @@ class Register(Server):
 
     References
     ----------
-    D. Rystsov, CASPaxos: replicated state machines without logs (2018), sections 2 and 3,
+    Rystsov, CASPaxos: replicated state machines without logs (2018), sections 2 and 3,
     https://arxiv.org/abs/1802.07000.
 
     On Cassandra: DataStax, Lightweight transactions,

@@ -12,7 +12,7 @@ class QuorumSynod(Synod):
 
     References
     ----------
-    H. Howard, D. Malkhi and A. Spiegelman, Flexible Paxos: quorum intersection revisited (2016),
+    Howard, Malkhi and Spiegelman, Flexible Paxos: quorum intersection revisited (2016),
     https://arxiv.org/abs/1608.06696.
     """
 

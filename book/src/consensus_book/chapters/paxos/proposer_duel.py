@@ -20,7 +20,7 @@ def build_duel(ballots: int, protocol: type[Node] = Synod) -> Run:
 
     References
     ----------
-    L. Lamport, Paxos made simple, ACM SIGACT News 32 (2001), section 2.4,
+    Lamport, Paxos made simple, ACM SIGACT News 32 (2001), section 2.4,
     https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
 
     Examples

@@ -46,10 +46,10 @@ class MembershipRaft(Raft):
 
     References
     ----------
-    D. Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), sections 4.1 to 4.3,
+    Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), sections 4.1 to 4.3,
     https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
 
-    The condition on the leader's own term is from D. Ongaro, Bug in single-server membership changes (2015),
+    The condition on the leader's own term is from Ongaro, Bug in single-server membership changes (2015),
     https://groups.google.com/d/msg/raft-dev/t4xj6dJTP6E/d2D9LrWRza8J.
 
     Section 6 of the Raft paper, https://raft.github.io/raft.pdf, describes joint consensus, which allows arbitrary

@@ -52,7 +52,7 @@ class PreVote(Raft):
 
     References
     ----------
-    D. Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), section 9.6,
+    Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), section 9.6,
     https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
     """
 
@@ -102,10 +102,10 @@ class CheckQuorum(PreVote):
 
     References
     ----------
-    D. Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), section 6.2,
+    Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), section 6.2,
     https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
 
-    H. Howard and I. Abraham, Raft does not guarantee liveness in the face of network faults (2020),
+    Howard and Abraham, Raft does not guarantee liveness in the face of network faults (2020),
     https://decentralizedthoughts.github.io/2020-12-12-raft-liveness-full-omission/.
     """
 

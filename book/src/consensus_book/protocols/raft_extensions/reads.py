@@ -61,10 +61,10 @@ class QuorumReadRaft(LocalReadRaft, ConfirmedReads):
 
     References
     ----------
-    D. Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), section 6.4,
+    Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), section 6.4,
     https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
 
-    D. Ongaro and J. Ousterhout, In search of an understandable consensus algorithm (extended version, 2014), section 8,
+    Ongaro and Ousterhout, In search of an understandable consensus algorithm (extended version, 2014), section 8,
     https://raft.github.io/raft.pdf.
     """
 
@@ -96,7 +96,7 @@ class LeaseReadRaft(QuorumReadRaft):
 
     References
     ----------
-    D. Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), section 6.4,
+    Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), section 6.4,
     https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
     """
 

@@ -29,7 +29,7 @@ class SnapshotRaft(Raft):
 
     References
     ----------
-    D. Ongaro and J. Ousterhout, In search of an understandable consensus algorithm (extended version, 2014), section 7
+    Ongaro and Ousterhout, In search of an understandable consensus algorithm (extended version, 2014), section 7
     and Figure 13, https://raft.github.io/raft.pdf.
     """
 

@@ -28,7 +28,7 @@ class TransferRaft(Raft):
 
     References
     ----------
-    D. Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), section 3.10,
+    Ongaro, Consensus: bridging theory and practice (PhD thesis, 2014), section 3.10,
     https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
     """
 
