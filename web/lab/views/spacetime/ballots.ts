@@ -108,11 +108,11 @@ export function listBallots({ run, ruler }: Context, { toX, toY }: Layout, node:
       );
     items.push({ first, last: first, layer: "arrows", draw });
 
-    const nameEnd = start + ruler.width(name, FONT_SIZE, 400) + BAR_GAP;
-    if (start < freeFrom || nameEnd > toX(run.displayEnd)) continue;
-    freeFrom = nameEnd;
-    const drawName = () =>
-      svg("text.ballot-name", attrs({ x: start, y: y - BAR_HEIGHT + 1 }), name);
+    const nameWidth = ruler.width(name, FONT_SIZE, 400) + BAR_GAP;
+    const x = Math.min(start, toX(run.displayEnd) - nameWidth);
+    if (x < freeFrom) continue;
+    freeFrom = x + nameWidth;
+    const drawName = () => svg("text.ballot-name", attrs({ x, y: y - BAR_HEIGHT + 1 }), name);
     items.push(createMark(first, drawName));
   }
   return items;
@@ -144,10 +144,19 @@ export function listCrashLabels({ run, ruler }: Context, { toX, toY }: Layout) {
   });
 }
 
+/** Return the colors of a run's bars, or two examples if all of its bars are gray. */
+function listBarSlots(run: Run) {
+  const ballots = run.names.flatMap((_, node) => findBallots(run, node));
+  const slots = ballots.flatMap(({ proposal }) => (proposal ? [run.slot(proposal.value)] : []));
+  return slots.length ? [...new Set(slots)] : [0, 1];
+}
+
 /** Draw the key to the bars, above the diagram. */
 export function drawKey(run: Run, { edge }: Layout) {
-  const colors = [0, 1].map((slot) =>
-    g(attrs({ "data-slot": slot }), drawBar(10 * slot, 10 * slot + 10, 0)),
+  const slots = listBarSlots(run);
+  const width = 20 / slots.length;
+  const colors = slots.map((slot, i) =>
+    g(attrs({ "data-slot": slot }), drawBar(width * i, width * (i + 1), 0)),
   );
   const plain = drawBar(0, 20, 0);
   const slashed = [drawBar(0, 20, 0), drawSlash(13, 0)];

@@ -112,5 +112,5 @@ def _describe_failure(run: Run, step: int, term: int, candidates: list[int]) -> 
     if has_everyone_voted and max(votes.values(), default=0) <= run.system.n // 2:
         return f"{tally}. It's a split vote, so term {term} has no leader."
     if step == len(run):
-        return f"{tally}. The run stops here."
+        return f"{tally}. The run stops before anyone has received a majority."
     return f"{tally}. Nobody has counted a majority in time."
