@@ -23,14 +23,15 @@ def ask(show):
 
 
 def get_feedback(page):
-    return page.locator(".cl-result").inner_text()
+    return page.locator(".cl-feedback").inner_text()
 
 
 def test_answer_is_revealed_after_one_click(ask):
     page = ask("two-clicks")
     assert not page.locator(".cl-result").is_visible()
     page.get_by_role("button", name="their own click").click()
-    assert get_feedback(page).startswith("Wrong") and "the same answer" in get_feedback(page)
+    assert get_feedback(page).startswith("Wrong")
+    expect(page.locator(".cl-result")).to_contain_text("the same answer")
     assert page.evaluate("document.activeElement.className") == "cl-result"
     stored = page.evaluate("JSON.parse(localStorage.getItem('consensus-lab predictions'))")
     assert stored == {"two-clicks": {"answer": 1, "correct": False}}
@@ -65,35 +66,29 @@ def test_refutation_is_as_wide_as_the_text_and_rests_on_its_key_moment(ask, widt
 def test_wrong_answer_is_labeled(ask):
     page = ask("two-clicks")
     page.locator("[data-choice='0']").click()
-    expect(page.locator("[data-choice='0']")).to_contain_text("your answer: wrong")
+    expect(page.locator("[data-choice='0']")).to_contain_text("Wrong, but")
     expect(page.get_by_role("button", name="arrives first. correct")).to_be_visible()
     expect(page.locator(".cl-refutation p").first).to_have_text("Misconception: The request that’s sent first wins.")
     expect(page.locator(".cl-refutation q")).to_have_css("font-weight", "400")
 
 
-# In the book a heading starts a section. In a notebook it can be in the middle of a cell.
-ANSWER, HEADING = '<p id="answer">Neither.</p>', '<h2 id="next">Next</h2><p id="later">Later</p>'
-FOLLOWING = {"cell": f"{ANSWER}<section>{HEADING}</section>", "jp-Cell": f"<div><div>{ANSWER}{HEADING}</div></div>"}
-
-
-@pytest.mark.parametrize("cell", FOLLOWING, ids=["book", "notebook"])
-def test_answer_reveals_figures_up_to_the_next_heading(ask, cell):
-    page = ask("any-rule")
-    page.evaluate(
-        """([name, following]) => {
-            const cell = Object.assign(document.createElement("div"), { className: name });
-            cell.append(document.querySelector("#here"));
-            document.querySelector("main").append(cell);
-            cell.insertAdjacentHTML("afterend", following);
-        }""",
-        [cell, FOLLOWING[cell]],
-    )
-    revealed = page.locator("[data-question-answered]")
-    for _ in range(2):
-        page.locator("[data-choice='2']").click()
-        expect(revealed).to_have_text(["Neither."])
-        page.get_by_role("button", name="Ask me again").click()
-        expect(revealed).to_have_count(0)
+@pytest.mark.parametrize("width", [360, 1366])
+def test_choice_stays_under_the_thumb_and_holds_its_grade(site, new_page, width):
+    page = new_page(width=width, height=640, reduced_motion="reduce")
+    load_page(page, f"{site}/book/paxos.html")
+    question = page.locator(".cl-predict").first
+    scroll_to_widget(question)
+    question.locator(".cl-choices").wait_for()
+    for choice in question.locator(".cl-choice").all():
+        choice.evaluate("choice => choice.scrollIntoView({ block: 'center' })")
+        choice.hover()
+        top = choice.bounding_box()["y"]
+        choice.click()
+        expect(choice.locator(".cl-feedback")).to_be_in_viewport()
+        expect(question.locator(".cl-refutation:not(:has(.cl-fig))")).to_have_count(0)
+        assert choice.bounding_box()["y"] == pytest.approx(top, abs=2)
+        question.get_by_role("button", name="Ask me again").click()
+        expect(question.locator(".cl-prompt").first).to_be_in_viewport()
 
 
 def test_text_after_an_unanswered_question_is_visible(site, page):
@@ -109,10 +104,10 @@ def test_answer_persists_until_reset(ask):
     page.get_by_role("button", name="About 50").click()
     assert "Right." in get_feedback(page)
     page.reload()
-    page.locator(".cl-yours").wait_for()
+    page.locator(".cl-feedback").wait_for()
     assert "Right." in get_feedback(page)
     page.get_by_role("button", name="Ask me again").click()
-    assert not page.locator(".cl-result").is_visible() and page.locator(".cl-yours").count() == 0
+    assert not page.locator(".cl-result").is_visible() and page.locator(".cl-feedback").count() == 0
     assert page.evaluate("localStorage.getItem('consensus-lab predictions')") == "{}"
 
 

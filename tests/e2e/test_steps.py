@@ -9,7 +9,7 @@ from consensus_lab import Script, System, simulate
 from consensus_lab.protocols import Raft
 from consensus_lab.widgets import Figure
 from tests.book.variables import read_cells, read_payloads
-from tests.browser import load_page, scroll_to_widget
+from tests.browser import load_page
 from tests.e2e.figures import SPLIT, VOTE
 from tests.e2e.film import FPS, record
 from tests.e2e.legibility import list_pages
@@ -181,6 +181,17 @@ def test_automatic_ending_waits_for_the_last_picture(show):
     assert captions.index(ending) == len(frames) - 1 > FPS
 
 
+@pytest.mark.parametrize("width", [320, 360, 390, 1366])
+def test_buttons_stay_where_they_are_as_the_reader_steps(show, width):
+    page = show(build_figure(), reduced_motion="reduce", width=width)
+    page.evaluate(WAIT_FOR_OBSERVERS)
+    buttons = page.locator(".cl-transport button").all()
+    boxes = [button.bounding_box() for button in buttons]
+    for label in "Step through", "Next", "Next", "Next", "Restart":
+        press(page, label)
+        assert [button.bounding_box() for button in buttons] == boxes
+
+
 # Questions
 
 
@@ -204,13 +215,30 @@ def test_show_all_steps_goes_to_the_best_frame(show):
     expect_rest(page, 2)
 
 
-def test_question_on_a_phone_asks_in_its_caption(show):
+@pytest.mark.parametrize("button", ["Next", "What happens next?"])
+def test_question_on_a_phone_asks_in_its_caption(show, button):
     page = show(build_figure(cliffhanger=1), reduced_motion="reduce", **PHONE)
     expect(get_caption(page)).to_have_text(f"{CAPTIONS[1]} What happens next?")
     height = page.locator(".cl-fig").bounding_box()["height"]
-    press(page, "Next")
-    expect(get_caption(page)).to_have_text(CAPTIONS[2])
-    assert page.locator(".cl-fig").bounding_box()["height"] == height
+    for _ in range(2):
+        page.get_by_role("button", name=button, exact=True).click()
+        expect(get_caption(page)).to_have_text(CAPTIONS[2])
+        assert page.locator(".cl-fig").bounding_box()["height"] == height
+        page.keyboard.press("ArrowLeft")
+
+
+@pytest.mark.parametrize(("between", "resting"), [("<p>Text</p>", 3), ("<div><h2>Heading</h2></div>", 1)])
+def test_answer_reveals_figures_up_to_the_next_heading(show, between, resting):
+    page = show(build_figure(cliffhanger=1), reduced_motion="reduce")
+    page.locator(".cl-figure").evaluate(
+        """(figure, between) => {
+            figure.insertAdjacentHTML("beforebegin", `<div class="cl-predict" data-answered></div>${between}`);
+            document.dispatchEvent(new Event("consensus-lab-answer"));
+        }""",
+        between,
+    )
+    page.evaluate(WAIT_FOR_OBSERVERS)
+    assert get_position(page) == resting
 
 
 # In the book
@@ -269,21 +297,70 @@ def test_there_is_no_entrance_with_reduced_motion(open_chapter):
     assert get_position(widget) == 2
 
 
-@pytest.mark.parametrize("fragment", ["#what-has-to-be-on-disk", "#livelock-and-backoff"], ids=["above", "below"])
-def test_figure_keeps_its_ending_until_the_question_above_is_answered(open_chapter, fragment):
-    page = open_chapter("paxos", fragment, **LAPTOP)
+def scroll_bottom_to(element, y):
+    element.evaluate("(element, y) => scrollBy(0, element.getBoundingClientRect().bottom - y)", y)
+    element.page.evaluate(WAIT_FOR_OBSERVERS)
+
+
+def open_question(open_chapter, **options):
+    """Return a question that is partly in view, and the figure that waits under it."""
+    page = open_chapter("paxos", "#what-has-to-be-on-disk", **options)
     question = page.locator("#what-has-to-be-on-disk .cl-predict")
     widget = find_widget(page, "A restart")
+    question.locator(".cl-choices").wait_for()
+    widget.locator(".cl-picture > svg").wait_for(state="attached")
+    scroll_bottom_to(question, 120)
+    expect_rest(widget, 2)
+    expect(widget.get_by_role("button", name="What happens next?")).to_be_visible()
+    return question, widget
+
+
+def test_figure_keeps_its_ending_until_the_question_above_is_answered(open_chapter):
+    question, widget = open_question(open_chapter, **LAPTOP)
     for _ in range(2):
-        scroll_into_window(widget, 1)
-        expect_rest(widget, 2)
-        expect(list_steps(widget).nth(3)).to_have_text("4 What happens next?")
-        scroll_to_widget(question)
         question.locator(".cl-choice").last.click()
+        expect(list_steps(widget).last).to_contain_text("A has already decided red")
         scroll_into_window(widget, 1)
         expect_rest(widget, 3)
-        expect(list_steps(widget).last).to_contain_text("A has already decided red")
         press(question, "Ask me again")
+        scroll_bottom_to(question, 120)
+        expect_rest(widget, 2)
+        expect(list_steps(widget).nth(3)).to_have_text("4 What happens next?")
+
+
+@pytest.mark.parametrize("screen", [LAPTOP, PHONE], ids=["laptop", "phone"])
+def test_scrolling_past_a_question_reveals_the_ending_for_good(open_chapter, screen):
+    question, widget = open_question(open_chapter, **screen)
+    for y in 0, 120, 0:
+        scroll_bottom_to(question, y)
+        expect_rest(widget, 3)
+        expect(widget.locator(".cl-next")).to_have_text("Step through")
+
+
+@pytest.mark.parametrize("is_mounted", [False, True])
+def test_jumping_past_a_question_reveals_the_ending(open_chapter, is_mounted):
+    if is_mounted:
+        question, widget = open_question(open_chapter, **PHONE)
+        scroll_bottom_to(question, 2000)
+    else:
+        widget = find_widget(open_chapter("paxos", **PHONE), "A restart")
+    scroll_bottom_to(widget, 200)
+    widget.locator(".cl-picture > svg").wait_for(state="attached")
+    scroll_bottom_to(widget, 200)
+    expect_rest(widget, 3)
+
+
+@pytest.mark.parametrize(
+    ("button", "position"), [("Previous step", 1), ("Copy link to this step", 2), ("Show all steps", 3)]
+)
+def test_scrolling_never_moves_a_figure_that_the_reader_has_touched(open_chapter, button, position):
+    question, widget = open_question(open_chapter, width=1366, height=900)
+    press(widget, button)
+    expect_rest(widget, position)
+    scroll_bottom_to(question, 0)
+    expect(list_steps(widget).last).to_contain_text("A has already decided red")
+    widget.page.evaluate(WAIT_FOR_OBSERVERS)
+    assert get_position(widget) == position
 
 
 @pytest.mark.parametrize("width", [390, 790, 860, 1280])
@@ -311,11 +388,12 @@ def test_reader_who_only_scrolls_sees_each_resting_step(open_chapter, name, scre
     widgets = page.locator("[data-widget=figure]").all()
     assert len(widgets) == len(payloads) > 0
     for widget, payload in zip(widgets, payloads):
-        resting = payload["still"] if payload["cliffhanger"] is None else payload["cliffhanger"]
+        resting = payload["still"]
         scroll_into_window(widget, 1)
+        expect(widget.get_by_role("button", name="Explore")).to_be_in_viewport()
+        scroll_bottom_to(widget, widget.bounding_box()["height"])
         expect_rest(widget, resting)
         expect(get_caption(widget)).to_contain_text(payload["moments"][0][0][resting]["text"])
-        expect(widget.get_by_role("button", name="Explore")).to_be_in_viewport()
 
 
 def test_contents_open_from_a_button_where_the_steps_take_their_place(open_chapter):

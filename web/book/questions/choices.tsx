@@ -44,7 +44,7 @@ export const Choices = ({ choices, guess, isGraded, expanded, onChoose }: Choice
           >
             <i>{isGraded && <Mark correct={correct} />}</i>
             <span>{text}</span>
-            {isGraded && guess === i && <b class="cl-yours">your answer: {status}</b>}
+            {isGraded && guess === i && <b class="cl-feedback">{getFeedback(correct)}</b>}
             {isGraded && guess !== i && <b class="vh">{status}</b>}
           </button>
         </li>

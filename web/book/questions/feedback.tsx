@@ -4,7 +4,6 @@ import { Figure } from "#lab/figure/figure.tsx";
 import type { FigurePayload } from "#lab/figure/payload.ts";
 import { Button } from "#lab/ui/controls.tsx";
 import { useUnpacked } from "#lab/ui/hooks.ts";
-import { getFeedback } from "./choices.tsx";
 import type { Grade, PredictPayload } from "./payload.ts";
 
 /** Grade an answer, which is the index of a choice, the ID of a message or a step. */
@@ -30,7 +29,6 @@ export function Feedback({ payload, guess, expanded, onReset }: FeedbackProps) {
   const refuted = expanded === null ? null : grade(payload, expanded);
   return (
     <>
-      <p class="cl-feedback">{getFeedback(correct)}</p>
       <p>
         {selection && !correct && <b>{selection.answer} </b>}
         {why}

@@ -1,6 +1,7 @@
 /* A question whose answer is revealed after the reader guesses. A run refutes each wrong answer. */
 
-import { useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { markAnswered } from "#lab/figure/answer.ts";
 import { NO_SCROLL, useAfterRender } from "#lab/ui/hooks.ts";
 import { Icon } from "#lab/ui/icons.tsx";
 import type { WidgetProps } from "#lab/ui/mount.tsx";
@@ -8,7 +9,6 @@ import { openAnswerStore } from "./answers.ts";
 import { Choices, getFeedback } from "./choices.tsx";
 import { Feedback, grade } from "./feedback.tsx";
 import type { PredictPayload } from "./payload.ts";
-import { useReveal } from "./reveal.ts";
 import { SelectionField } from "./selection.tsx";
 
 const store = openAnswerStore("predictions");
@@ -21,7 +21,7 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
   const [guess, setGuess] = useState<number | null>(() => store.read()[name]?.answer ?? null);
   const [expanded, setExpanded] = useState(guess); // the answer whose refutation is open
   const isAnswered = guess !== null;
-  useReveal(box, isAnswered);
+  useLayoutEffect(() => markAnswered(box.current!, isAnswered), [isAnswered]);
 
   function save(answer: number | null) {
     const answers = store.read(); // Other questions write to the store too.
@@ -35,12 +35,16 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
     save(answer);
     afterRender(() => {
       result.current?.focus(NO_SCROLL);
-      result.current?.scrollIntoView({ block: "nearest" });
+      const gradedAnswer = box.current?.querySelector(".cl-feedback")?.parentElement;
+      gradedAnswer?.scrollIntoView({ block: "nearest" });
     });
   }
   function reset() {
     save(null);
-    afterRender(() => box.current?.querySelector("button")?.focus(NO_SCROLL));
+    afterRender(() => {
+      box.current?.querySelector("button")?.focus(NO_SCROLL);
+      box.current?.querySelector(".cl-name")?.scrollIntoView({ block: "nearest" });
+    });
   }
   /** The first click answers. Later ones open or close the refutation of a wrong choice. */
   function onChoose(choice: number) {

@@ -15,7 +15,9 @@ export function useEntrance(picture: ElementRef, player: Player) {
     function startIfInView(entries: IntersectionObserverEntry[]) {
       const { intersectionRect, boundingClientRect } = entries.at(-1)!;
       const fullHeight = Math.min(boundingClientRect.height, innerHeight);
-      if (intersectionRect.height > START_SHARE * fullHeight) player.release();
+      // After a jump to the text below, the rest of the picture may never come into view.
+      const share = boundingClientRect.top < 0 ? 0 : START_SHARE;
+      if (intersectionRect.height > share * fullHeight) player.release();
     }
     const observer = new IntersectionObserver(startIfInView, { threshold: THRESHOLDS });
     observer.observe(picture.current!);
