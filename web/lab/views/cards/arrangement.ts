@@ -8,13 +8,17 @@
 import type { Run } from "../../scene/run.ts";
 import { clamp } from "../../shared/values.ts";
 import type { Box, Size } from "../boxes.ts";
-import { measureLabelRow } from "../network/outlines.ts";
+import { LABEL_ROW_HEIGHT, measureLabelRow } from "../network/outlines.ts";
 import type { Context } from "../view.ts";
 import { measureCard, measureNaturalWidth, type CardSize } from "./contents.ts";
 
 /** Narrower pictures are laid out for a phone. */
 export const WIDE_WIDTH = 560;
-const MARGIN = { x: 14, wideX: 24, y: 22 };
+const MARGIN = { x: 14, wideX: 24 };
+/** Above and below the cards. A phone has the tight ones if the picture wouldn't fit otherwise. */
+const EDGES = { normal: { top: 22, bottom: 22 }, tight: { top: 12, bottom: 10 } };
+const SHORT_HEIGHT = 280; // Two pictures that share a phone's screen have less than this.
+const LABEL_OFFSET = 24; // from the cards to the middle of an outline's label
 const COMMON_WIDTH = { min: 168, max: 200 };
 const MAX_SHARE = { wide: 0.38, narrow: 0.66 }; // of the picture's width, for one card
 const MIN_COLUMN_GAP = 14;
@@ -22,6 +26,7 @@ const MIN_COLUMN_GAP = 14;
 /** A picture that is displayed at `scale` times its size, and the box of each node's card. */
 export interface Arrangement extends Size {
   scale: number;
+  labelY: number;
   boxes: (CardSize & Box)[];
 }
 
@@ -49,11 +54,12 @@ function listPlaces(run: Run, isWide: boolean): Place[] {
 }
 
 /** Arrange the cards for a picture that will be displayed at `scale` times its size. */
-export function arrangeCards(context: Context, scale: number): Arrangement {
+export function arrangeCards(context: Context, scale: number, isTight = false): Arrangement {
   const { run, maxHeight, isGame } = context;
   const width = context.width / scale;
   const isWide = context.width >= WIDE_WIDTH;
   const margin = isWide ? MARGIN.wideX : MARGIN.x;
+  const edges = isTight ? EDGES.tight : EDGES.normal;
   const innerWidth = width - 2 * margin;
   const places = listPlaces(run, isWide);
   const sizes = measureCards(context, places, innerWidth);
@@ -61,10 +67,10 @@ export function arrangeCards(context: Context, scale: number): Arrangement {
 
   const rowCount = Math.max(...places.map(({ row }) => row)) + 1;
   const rowHeights = Array.from({ length: rowCount }, (_, row) => getTallest(getSizesInRow(row)));
-  const margins = 2 * MARGIN.y + measureLabelRow(context);
+  const margins = edges.top + edges.bottom + measureLabelRow(context);
   const takenHeight = rowHeights.reduce((sum, height) => sum + height, margins);
   const gapCount = Math.max(rowCount - 1, 1); // A single row has half a gap on each side.
-  const { least, ideal } = getGapLimits(run, isWide, rowCount);
+  const { least, ideal } = getGapLimits(context, rowCount, isTight);
   const gap = clamp((maxHeight / scale - takenHeight) / gapCount, least, isGame ? Infinity : ideal);
 
   const boxes = sizes.map((size, node) => {
@@ -73,14 +79,16 @@ export function arrangeCards(context: Context, scale: number): Arrangement {
     const height = getTallest(
       getSizesInRow(row).filter(({ rows }) => rows.length === size.rows.length),
     );
-    const rowTop = rowHeights.slice(0, row).reduce((sum, above) => sum + above + gap, MARGIN.y);
+    const rowTop = rowHeights.slice(0, row).reduce((sum, above) => sum + above + gap, edges.top);
     // A card that is shorter than its row is at the top of the first row, and at the bottom of the
     // last, which leaves the most room between the rows. `slack` is the room above it.
     const slack = rowCount === 1 ? gap / 2 : (rowHeights[row] - height) * (row / gapCount);
     const x = margin + size.width / 2 + across * (innerWidth - size.width);
     return { ...size, height, x, y: rowTop + slack + height / 2 };
   });
-  return { width, height: Math.floor(takenHeight + gap * gapCount), scale, boxes };
+  const height = Math.floor(takenHeight + gap * gapCount);
+  const labelY = height - LABEL_ROW_HEIGHT - edges.bottom + LABEL_OFFSET;
+  return { width, height, scale, boxes, labelY };
 }
 
 const getTallest = (sizes: Size[]) => Math.max(...sizes.map(({ height }) => height));
@@ -110,8 +118,10 @@ function measureCards(context: Context, places: Place[], innerWidth: number) {
 }
 
 /** Return the least and the ideal gap between rows. Less will do if messages have other room. */
-function getGapLimits(run: Run, isWide: boolean, rowCount: number) {
+function getGapLimits({ run, width, maxHeight }: Context, rowCount: number, isTight: boolean) {
+  const isWide = width >= WIDE_WIDTH;
   if (isWide && run.nodeCount === 3) return { least: 48, ideal: 110 }; // The bottom corners are free.
-  if (rowCount > 2) return { least: 72, ideal: 90 }; // The sides are free.
+  if (rowCount > 2) return { least: isTight ? 60 : 72, ideal: 90 }; // The sides are free.
+  if (isTight && maxHeight < SHORT_HEIGHT) return { least: 42, ideal: 140 }; // One pill fits.
   return { least: 76, ideal: 140 };
 }

@@ -6,7 +6,7 @@
 
 import type { Box } from "../boxes.ts";
 import type { Board } from "../network/board.ts";
-import { LABEL_ROW_HEIGHT, measureLabelRow } from "../network/outlines.ts";
+import { measureLabelRow } from "../network/outlines.ts";
 import { attrs, g, svg, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { arrangeCards, WIDE_WIDTH } from "./arrangement.ts";
@@ -17,7 +17,7 @@ import { MAX_PILL_WIDTH, planRoutes } from "./routes.ts";
 const MIN_SCALE = 0.92; // keeps the smallest text at 11 pixels
 
 export function createCards(context: Context): Board {
-  const { width, height, scale, boxes } = fitCards(context);
+  const { width, height, scale, boxes, labelY } = fitCards(context);
   const cards = boxes.map((box, node) => new Card(context, node, box));
   const el = g(cards.map((card) => card.el));
   const obstacles = boxes.map(addRoomForTag);
@@ -42,7 +42,7 @@ export function createCards(context: Context): Board {
     radius: CORNER_RADIUS,
     fields: boxes.map(({ rows }) => rows.map(({ name }) => name)),
     obstacles,
-    labelY: height - LABEL_ROW_HEIGHT + 2,
+    labelY,
     getRoute: planRoutes(messages, { boxes, width, height: bottom }),
     maxCopies: 2,
     maxPillWidth: Math.min(MAX_PILL_WIDTH, width - 20),
@@ -51,11 +51,12 @@ export function createCards(context: Context): Board {
   };
 }
 
-/** Arrange the cards at full size if they fit, and otherwise a little smaller. */
+/** Arrange the cards at full size if they fit, and otherwise a little smaller or closer together. */
 function fitCards(context: Context) {
-  const fullSize = arrangeCards(context, 1);
-  const fits = context.width >= WIDE_WIDTH && fullSize.height <= context.maxHeight;
-  return fits ? fullSize : arrangeCards(context, MIN_SCALE);
+  const isNarrow = context.width < WIDE_WIDTH;
+  const roomy = arrangeCards(context, isNarrow ? MIN_SCALE : 1);
+  if (roomy.height * roomy.scale <= context.maxHeight) return roomy;
+  return arrangeCards(context, MIN_SCALE, isNarrow);
 }
 
 /** Grow a card's box over the tag on its top edge, which names its last event. */

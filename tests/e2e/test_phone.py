@@ -1,0 +1,104 @@
+"""A phone shows a whole figure at once, and says where a link has led."""
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.browser import load_page, scroll_to_widget
+from tests.e2e.legibility import list_pages
+
+PHONE, SMALL_PHONE, LAPTOP = {"width": 390, "height": 664}, {"width": 360, "height": 640}, {"width": 1366, "height": 650}
+# Whether the top and the bottom of an element are on the screen, with nothing over them.
+IS_UNCOVERED = """selector => {
+    const element = document.querySelector(selector);
+    if (!element) return false;
+    const { left, width, top, bottom } = element.getBoundingClientRect();
+    return [top + 3, bottom - 3].every(y => element.contains(document.elementFromPoint(left + width / 2, y)));
+}"""
+
+
+@pytest.fixture
+def open_page(site, new_page):
+    def open_page(address, screen=PHONE):
+        page = new_page(**screen, reduced_motion="reduce")
+        load_page(page, f"{site}/book/{address}")
+        return page
+
+    return open_page
+
+
+def expect_uncovered(page, *selectors):
+    for selector in selectors:
+        page.wait_for_function(IS_UNCOVERED, arg=selector)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("screen", [PHONE, SMALL_PHONE], ids=["390", "360"])
+@pytest.mark.parametrize("name", list_pages("Figure"))
+def test_every_figure_fits(open_page, name, screen):
+    page = open_page(f"{name}.html", screen)
+    page.evaluate("for (const details of document.querySelectorAll('details')) details.open = true")
+    widgets = page.locator("[data-widget=figure]").all()
+    assert widgets
+    for widget in widgets:
+        scroll_to_widget(widget)
+        widget.locator(".cl-picture > svg").first.wait_for()
+        page.wait_for_function("widget => widget.offsetHeight <= innerHeight", arg=widget.element_handle())
+
+
+def test_header_leaves_on_the_way_down_and_returns_on_the_way_up(open_page):
+    page = open_page("voting.html")
+    header = page.locator(".bd-header-article")
+    for _ in range(2):
+        page.mouse.wheel(0, 900)
+        expect(header).not_to_be_in_viewport(ratio=0.01)
+        page.mouse.wheel(0, -60)
+        expect(header).to_be_in_viewport(ratio=0.99)
+    header.locator(".fa-rocket").click()
+    expect(page.get_by_role("link", name="JupyterLite")).to_be_in_viewport(ratio=0.99)
+
+
+def test_link_shows_the_whole_figure_under_its_title_and_the_book_s_name(open_page):
+    page = open_page("replication.html#figure=raft-survives-a-partition&step=2", SMALL_PHONE)
+
+    def expect_arrival(title):
+        expect(page.locator(".cl-link-label > *")).to_have_text([title, "Consensus Lab"])
+        expect_uncovered(page, ".cl-link-label", f".cl-fig[aria-label='{title}']")
+
+    expect_arrival("Raft survives a partition")
+    page.evaluate("location.hash = 'figure=an-ordinary-election&step=2'")  # further up
+    expect_arrival("An ordinary election")
+
+
+@pytest.mark.parametrize("address", ["paxos.html#figure=a-promise", "consensus.html#figure=coordinator"])
+def test_link_gives_the_figure_the_arrow_keys(open_page, address):
+    page = open_page(f"{address}&step=2", LAPTOP)
+    number = page.locator(".cl-fig:focus [aria-current] i")
+    expect(number).to_have_text("2")
+    for key, step in ("ArrowRight", "3"), ("ArrowLeft", "2"):
+        page.keyboard.press(key)
+        expect(number).to_have_text(step)
+
+
+@pytest.mark.parametrize("screen", [SMALL_PHONE, LAPTOP], ids=["phone", "laptop"])
+@pytest.mark.parametrize(
+    "name", ["paxos", *(pytest.param(name, marks=pytest.mark.slow) for name in ("consensus", "voting", "raft_rules"))]
+)
+def test_suggested_edit_shows_its_verdict_picture_and_caption(open_page, name, screen):
+    page = open_page(f"{name}.html", screen)
+    listing = page.locator("[data-widget=listing]").first
+    scroll_to_widget(listing)
+    for i in range(2):
+        listing.get_by_role("button", name="What if").nth(i).click()
+        expect_uncovered(page, "dialog .cl-picture", "dialog .cl-narration", "dialog .cl-result h4")
+        page.keyboard.press("Escape")
+        expect(page.locator(".cl-listing-editor")).to_have_count(0)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("screen", [SMALL_PHONE, LAPTOP], ids=["phone", "laptop"])
+def test_check_shows_its_verdict_picture_and_caption(open_page, screen):
+    page = open_page("paxos.html", screen)
+    exercise = page.locator("[data-widget=exercise]").first
+    scroll_to_widget(exercise)
+    exercise.get_by_role("button", name="Check").click()
+    expect_uncovered(page, ".cl-scene .cl-picture", ".cl-scene .cl-narration", ".cl-exercise .cl-result h4")
