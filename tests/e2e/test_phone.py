@@ -6,7 +6,11 @@ from playwright.sync_api import expect
 from tests.browser import load_page, scroll_to_widget
 from tests.e2e.legibility import list_pages
 
-PHONE, SMALL_PHONE, LAPTOP = {"width": 390, "height": 664}, {"width": 360, "height": 640}, {"width": 1366, "height": 650}
+PHONE, SMALL_PHONE, LAPTOP = (
+    {"width": 390, "height": 664},
+    {"width": 360, "height": 640},
+    {"width": 1366, "height": 650},
+)
 # Whether the top and the bottom of an element are on the screen, with nothing over them.
 IS_UNCOVERED = """selector => {
     const element = document.querySelector(selector);
@@ -41,7 +45,7 @@ def test_every_figure_fits(open_page, name, screen):
     assert widgets
     for widget in widgets:
         scroll_to_widget(widget)
-        widget.locator(".cl-picture > svg").first.wait_for()
+        widget.locator(".cl-picture > svg").first.wait_for(state="attached")
         page.wait_for_function("widget => widget.offsetHeight <= innerHeight", arg=widget.element_handle())
 
 

@@ -8,7 +8,9 @@
 import type { Run } from "../../scene/run.ts";
 import { clamp } from "../../shared/values.ts";
 import type { Box, Size } from "../boxes.ts";
+import { getNote } from "../network/keyframes.ts";
 import { LABEL_ROW_HEIGHT, measureLabelRow } from "../network/outlines.ts";
+import { NOTE_HEIGHT } from "../network/pills.ts";
 import type { Context } from "../view.ts";
 import { measureCard, measureNaturalWidth, type CardSize } from "./contents.ts";
 
@@ -16,12 +18,13 @@ import { measureCard, measureNaturalWidth, type CardSize } from "./contents.ts";
 export const WIDE_WIDTH = 560;
 const MARGIN = { x: 14, wideX: 24 };
 /** Above and below the cards. A phone has the tight ones if the picture wouldn't fit otherwise. */
-const EDGES = { normal: { top: 22, bottom: 22 }, tight: { top: 12, bottom: 10 } };
+const EDGES = { normal: { top: 22, bottom: 22 }, tight: { top: 13, bottom: 9 } };
 const SHORT_HEIGHT = 280; // Two pictures that share a phone's screen have less than this.
 const LABEL_OFFSET = 24; // from the cards to the middle of an outline's label
 const COMMON_WIDTH = { min: 168, max: 200 };
 const MAX_SHARE = { wide: 0.38, narrow: 0.66 }; // of the picture's width, for one card
 const MIN_COLUMN_GAP = 14;
+const PILL_GAP = 52; // between rows, for a pill and the tag of the card under it
 
 /** A picture that is displayed at `scale` times its size, and the box of each node's card. */
 export interface Arrangement extends Size {
@@ -117,11 +120,20 @@ function measureCards(context: Context, places: Place[], innerWidth: number) {
   });
 }
 
+/** Return the gap that holds one pill, with its note if a caption is about a message that has one. */
+function measurePillGap({ run, timing }: Context) {
+  const hasNote = timing.stops.some(({ k, focus }) =>
+    focus?.messages.some((id) => getNote(run, run.messages[id], k)),
+  );
+  return hasNote ? PILL_GAP + NOTE_HEIGHT : PILL_GAP;
+}
+
 /** Return the least and the ideal gap between rows. Less will do if messages have other room. */
-function getGapLimits({ run, width, maxHeight }: Context, rowCount: number, isTight: boolean) {
+function getGapLimits(context: Context, rowCount: number, isTight: boolean) {
+  const { run, width, maxHeight } = context;
   const isWide = width >= WIDE_WIDTH;
   if (isWide && run.nodeCount === 3) return { least: 48, ideal: 110 }; // The bottom corners are free.
   if (rowCount > 2) return { least: isTight ? 60 : 72, ideal: 90 }; // The sides are free.
-  if (isTight && maxHeight < SHORT_HEIGHT) return { least: 42, ideal: 140 }; // One pill fits.
+  if (isTight && maxHeight < SHORT_HEIGHT) return { least: measurePillGap(context), ideal: 140 };
   return { least: 76, ideal: 140 };
 }

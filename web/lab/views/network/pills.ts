@@ -18,7 +18,7 @@ import { isHairpin, pointAt, shiftCurve, type Curve } from "../curves.ts";
 import type { Board } from "./board.ts";
 
 // In pixels.
-const NOTE_HEIGHT = 17;
+export const NOTE_HEIGHT = 17;
 const DOCK_GAP = 4;
 const TIP_SIZE = 8;
 
