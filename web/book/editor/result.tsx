@@ -37,8 +37,8 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
     requestAnimationFrame(() => {
       if (!element.current) return;
       element.current.scrollIntoView({ block: "nearest" });
-      // After a pass, the way to the next exercise matters more than the run.
-      if (!props.children) scrollToPicture(element.current);
+      // A note, or the way to the next exercise, matters more than the run.
+      if (!note && !props.children) scrollToPicture(element.current);
     });
   }, []);
 
