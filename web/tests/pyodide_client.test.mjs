@@ -50,6 +50,18 @@ test("replies are matched to their requests", async () => {
   assert.ok(!worker.terminated);
 });
 
+test("a request that is made while Python loads is told so", () => {
+  const reports = [];
+  const progress = (text) => reports.push(text);
+  outcome(request({ type: 1 }));
+  workers[0].emit({ progress: "Loading Python" });
+  outcome(request({ type: 2 }, { progress }));
+  workers[0].emit({ ready: true });
+  outcome(request({ type: 3 }, { progress }));
+  assert.deepEqual(reports, ["Loading Python", null]);
+  for (const id of [1, 2, 3]) workers[0].emit({ id, text: "1" });
+});
+
 test("each request has its own timeout", async () => {
   const [first, second] = [request({ type: 1 }), request({ type: 2 })].map(outcome);
   const [worker] = workers;

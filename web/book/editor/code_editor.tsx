@@ -28,6 +28,7 @@ const MAX_ROWS = 40;
 type CodeMirror = { createEditor: typeof createEditor };
 
 export function CodeEditor({ model }: ModelProps) {
+  const { preload } = useServices();
   const { key } = model.draft.value;
   const pause = () => model.figure.current?.pause(); // A playing run scrolls the editor.
   const host = useRef<HTMLDivElement>(null);
@@ -41,6 +42,7 @@ export function CodeEditor({ model }: ModelProps) {
       <div
         ref={host}
         class={classes("cl-editor", isRich && "rich")}
+        onFocusIn={preload}
         onPointerDown={pause}
         onKeyDown={pause}
         onWheel={pause}

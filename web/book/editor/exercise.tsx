@@ -6,7 +6,7 @@
  * the task or the forms, and the workspace, which has the code, the toolbar and the result.
  */
 
-import { useMemo } from "preact/hooks";
+import { useEffect, useMemo } from "preact/hooks";
 import { useServices } from "#lab/ui/services.ts";
 import { useTasks } from "#lab/ui/tasks.ts";
 import { useDraftSync } from "./draft_storage.ts";
@@ -28,10 +28,14 @@ export interface ExerciseEditorProps {
 
 export function ExerciseEditor({ payload, start, runOffer }: ExerciseEditorProps) {
   const { title, templates, budgets, solution } = payload;
-  const { isNotebook } = useServices();
+  const { isNotebook, preload } = useServices();
   const tasks = useTasks();
   const model = useMemo(() => createModel(payload, tasks, start), []);
   useDraftSync();
+  useEffect(() => {
+    const isPlayground = !!budgets;
+    if (isPlayground) preload?.();
+  }, []);
   const hasTemplateMenu = templates.length > 1; // A listing or the playground, not an exercise.
   return (
     <section class="cl-task" aria-label={title}>

@@ -25,20 +25,11 @@ async function loadEditor(name: string, { load }: Services): Promise<ExercisePay
   return payload;
 }
 
-/** Start Python, so that it is ready by the first Check. */
-function warmUpPython({ load, request }: Services) {
-  if (!request) return;
-  load("python").then(
-    ({ warmUp }) => warmUp(request, {}),
-    () => {}, // Check reports failures.
-  );
-}
-
 /** Open a listing's editor in a dialog. `start` is the name of a suggested edit. */
 export async function openEditor(name: string, services: Services, start = "") {
-  const { load, request } = services;
+  const { load, request, preload } = services;
   // A suggested edit opens with a recorded result, so it doesn't need Python yet.
-  if (!start) warmUpPython(services);
+  if (!start) preload?.();
   const payload = await loadEditor(name, services);
   if (document.querySelector(".cl-listing-editor")) return; // after a double click
 
@@ -57,7 +48,7 @@ export async function openEditor(name: string, services: Services, start = "") {
   const host = document.createElement("div");
   document.body.append(host);
   const mount = createMount({ "listing-editor": EditorDialog });
-  const dialog = mount(host, "listing-editor", null, { load, request });
+  const dialog = mount(host, "listing-editor", null, { load, request, preload });
   function close() {
     dialog.destroy();
     host.remove();

@@ -35,6 +35,8 @@ export class PyodideClient {
   #lastId = 0;
   #worker: Worker | null = null;
   #isReady = false;
+  /** What the worker last said that it was doing to get ready. */
+  #activity: string | null = null;
   /**
    * The timeout of the worker's startup, and after that of the oldest request, which is the one
    * that Python is handling. It runs on the page because a stuck worker can't time itself out.
@@ -62,6 +64,7 @@ export class PyodideClient {
       signal?.addEventListener("abort", () => this.#abort(message.id, "Canceled."), { once: true });
       if (!this.#worker) return this.#start(); // This sends every pending request.
       this.#worker.postMessage(message);
+      if (!this.#isReady && this.#activity) progress?.(this.#activity);
       if (this.#isReady && this.#pending.size === 1) this.#timeOldestRequest();
     });
 
@@ -127,6 +130,7 @@ export class PyodideClient {
       console.info(reply.failed);
       this.#failToLoad();
     } else if ("progress" in reply) {
+      this.#activity = reply.progress;
       for (const { progress } of this.#pending.values()) progress?.(reply.progress);
     } else if ("ready" in reply) {
       this.#isReady = true;

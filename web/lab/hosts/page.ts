@@ -4,7 +4,8 @@
  *
  * Python writes each widget as an element with a `data-widget` attribute, which holds its payload
  * in a script and some static HTML as a fallback. `start` mounts them as they come near the
- * viewport. Their requests go to Pyodide, which is loaded when the reader first uses a widget.
+ * viewport. Their requests go to Pyodide, which is loaded by the first request, or earlier if a
+ * widget calls `preload`.
  */
 
 import { getErrorMessage, isRetryable } from "../shared/values.ts";
@@ -51,12 +52,15 @@ function createServices({ scripts = {}, python }: Site) {
   const resolve = (url: string) => new URL(url, base).href;
   const load = createLoader((name) => resolve(scripts[name]));
   let client: SendRequest | undefined;
+  let hasReplied = false;
 
   const request: SendRequest = async (message, options) => {
     const { connect } = await load("python");
     const urls = Object.entries(python!).map(([name, url]) => [name, resolve(url)]);
     client ??= connect(Object.fromEntries(urls)) as SendRequest;
-    return client(message, options);
+    const reply = await client(message, options);
+    hasReplied = true;
+    return reply;
   };
   function findEditor(classes: string[]) {
     // book_listings.py names the classes that the reader can edit on this page in a meta tag.
@@ -77,6 +81,7 @@ function createServices({ scripts = {}, python }: Site) {
     request: python ? request : null,
     load,
     preload,
+    isPythonLoading: () => !hasReplied,
     findEditor,
     canAutoplay: true,
   };
@@ -98,18 +103,6 @@ function warmUp({ request, load }: Services) {
     const payload = figure ? await getPayload(figure) : {};
     python.warmUp(request, payload);
   });
-}
-
-/** Call a function when the reader first clicks or types in a widget that may need Python. */
-function onFirstUse(callback: () => void) {
-  const controller = new AbortController();
-  function listener({ target }: Event) {
-    if (!(target as Element).closest?.("[data-widget]:not(.cl-experiment)")) return;
-    controller.abort();
-    callback();
-  }
-  for (const type of ["pointerup", "keydown"])
-    addEventListener(type, listener, { capture: true, signal: controller.signal });
 }
 
 /** Say under a widget's static fallback why its bundle didn't load. */
@@ -202,8 +195,6 @@ export async function start(site: Site = {}) {
     services.load(site.bundles?.[dataset.widget!] ?? "library");
   const links = createLinks(getPayload);
   const mount = createMounter(services, loadBundle, links.getAddress);
-
-  onFirstUse(services.preload);
 
   const parsed = waitForEvent("DOMContentLoaded");
   const { target } = await Promise.race([waitForEvent("first-widget"), parsed]);

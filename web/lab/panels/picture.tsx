@@ -10,6 +10,7 @@ import type { Run } from "../scene/run.ts";
 import type { Timing } from "../scene/timing.ts";
 import { createRuler, type Ruler } from "../shared/text.ts";
 import { findFocused, NO_SCROLL, useSize } from "../ui/hooks.ts";
+import { useServices } from "../ui/services.ts";
 import type { Display, Frame, Target } from "../views/view.ts";
 import { createView } from "../views/views.ts";
 
@@ -74,6 +75,7 @@ export function Picture(props: Props) {
     onSelect,
     onHover,
   } = props;
+  const { preload } = useServices();
   const { ref, width } = useSize();
   // What was under the pointer when it went down. A click selects this, because during playback
   // the glyph may have moved away or been redrawn by the time of the release.
@@ -95,6 +97,10 @@ export function Picture(props: Props) {
     if (focused && !findFocused(root)) restoreFocus(root, run, focused);
   });
 
+  function select(target: Target | null) {
+    if (target) preload?.(); // Doing something to a node or a message takes Python.
+    onSelect?.(target);
+  }
   function handlePress(event: PointerEvent) {
     const isMainButton = !event.button;
     pressed.current = isMainButton ? toTarget(event.target) : null;
@@ -108,13 +114,13 @@ export function Picture(props: Props) {
     });
   }
   function handleClick(event: MouseEvent) {
-    onSelect?.(pressed.current ?? toTarget(event.target));
+    select(pressed.current ?? toTarget(event.target));
     pressed.current = null;
   }
   function handleKey(event: KeyboardEvent) {
     if (event.key !== "Enter" && event.key !== " ") return;
     event.preventDefault();
-    onSelect?.(toTarget(event.target));
+    select(toTarget(event.target));
   }
 
   return (

@@ -21,6 +21,7 @@ import { Button } from "../ui/controls.tsx";
 import { NO_SCROLL, SUPPRESS_SHORTCUTS, useSize } from "../ui/hooks.ts";
 import type { Address } from "../ui/mount.tsx";
 import { Notice } from "../ui/notice.tsx";
+import { useServices } from "../ui/services.ts";
 import { Tabs } from "../ui/tabs.tsx";
 import { type Display, isDiagram } from "../views/view.ts";
 import type { ExplorerProps } from "./explorer.ts";
@@ -37,6 +38,7 @@ interface Props extends ExplorerProps {
 }
 
 export function Explore({ explorer, display = {}, address }: Props) {
+  const { preload } = useServices();
   const { ref, width } = useSize<HTMLElement>();
   const { player, tasks } = explorer;
   const run = explorer.run.value;
@@ -45,9 +47,11 @@ export function Explore({ explorer, display = {}, address }: Props) {
   const isWide = width >= WIDE_WIDTH;
   useAnimation(ref, player);
   useLayoutEffect(() => {
-    // In a dialog, the arrow keys work at once.
     const element = ref.current!;
-    if (element.closest("dialog")) element.focus(NO_SCROLL);
+    if (!element.closest("dialog")) return;
+    // The reader has pressed Explore. The arrow keys work at once, and a move is likely to follow.
+    element.focus(NO_SCROLL);
+    preload?.();
   }, []);
 
   return (

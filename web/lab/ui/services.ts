@@ -27,8 +27,13 @@ export interface Services {
   /** Null if Python is unavailable. */
   request: SendRequest | null;
   load(name: string): Promise<any>;
-  /** Start Python before the first request, if that takes long and the reader isn't saving data. */
+  /**
+   * Start Python before the first request, if that takes long and the reader isn't saving data. It
+   * is a large download, so call this only when the reader's next action is likely to need it.
+   */
   preload?(): void;
+  /** Return whether a request would have to wait for Python to load. */
+  isPythonLoading?(): boolean;
   /** Whether figures make an entrance when they come into view. In a notebook, they don't. */
   canAutoplay?: boolean;
   isNotebook?: boolean;
