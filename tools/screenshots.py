@@ -8,7 +8,6 @@ from importlib.util import find_spec
 from PIL import Image, ImageChops, ImageOps
 
 from book._extensions.book_widgets import BUNDLES
-from consensus_book.chapters.replication.raft_lab.widget import PICTURED_UNTIL
 from consensus_book.chapters.voting.majorities import PICTURED_GROUP
 from consensus_lab.widgets.base import PAGE, read_bundle, read_styles, render_payload_script
 from consensus_lab.widgets.figure.export import WIDTH, find_chromium
@@ -79,10 +78,6 @@ def prepare_game(page, kind, payload):
         _, second = payload["sides"]
         for name in PICTURED_GROUP:
             page.get_by_label(f"{name} {second['action']}", exact=True).dispatch_event("click")
-    elif kind == "raft_lab":
-        slider = page.get_by_label("Time", exact=True)
-        slider.evaluate("(slider, time) => { slider.max = time }", PICTURED_UNTIL)
-        slider.fill(str(PICTURED_UNTIL))
     elif kind == "derive":
         page.get_by_label("Key lines").filter(has_text="self").wait_for()  # They are decompressed after it mounts.
 

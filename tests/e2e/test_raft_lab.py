@@ -7,7 +7,7 @@ from statistics import median
 import pytest
 from playwright.sync_api import expect
 
-from consensus_book.chapters.replication.raft_lab.widget import OPENING, RECORDED_UNTIL
+from consensus_book.chapters.replication.raft_lab.widget import OPENING, OPENING_TIME, RECORDED_UNTIL
 from consensus_book.widgets import RaftLab
 from tests.book_package.chapters.raft_specs import simulate_spec
 from tests.browser import load_page
@@ -91,14 +91,82 @@ def read_data(page, selector, name):
     return set(page.locator(selector).evaluate_all("(all, name) => all.map(e => e.dataset[name])", name))
 
 
-def test_elects_a_leader_on_arrival_without_python(open_lab):
-    page = open_lab(request="null", reduced_motion="no-preference")
-    page.get_by_text("A is elected leader of term 1.").wait_for()
+def test_opens_with_a_leader_a_committed_entry_and_no_mission_done(open_lab):
+    page = open_lab(request="null")
+    assert read_data(page, ".node.leader", "node") == {str(A)}
+    expect(page.locator(".entry.committed")).to_have_count(5)
+    expect(page.locator("[data-mission]:not([data-done])")).to_have_count(4)
+
+
+def test_recorded_crash_plays_without_python_and_again_after_rewinding(open_lab):
+    page = open_lab(request="null")
+    skip(page, 30)
+    for _ in range(2):
+        act(page, A, "Crash")
+        expect(page.locator(".cl-notes p").first).to_have_text("A crashes.")
+        skip(page, 15)
+        assert read_data(page, ".node.leader", "node") == {str(B)}
+        skip(page, -16)
+
+
+@pytest.mark.parametrize(("node", "time"), [(B, OPENING_TIME), (A, 5)])
+def test_recorded_crash_stands_in_for_no_other(open_lab, node, time):
+    page = open_lab(request="null")
+    skip(page, time - OPENING_TIME)
+    act(page, node, "Crash")
+    expect(page.locator(".cl-note")).to_contain_text("Python isn't available")
+    expect(page.locator(".node[data-state=crashed]")).to_have_count(0)
+
+
+def test_crash_happens_at_the_readers_time_if_python_is_ready(open_lab):
+    page = open_lab()
+    skip(page, 10)
+    act(page, A, "Crash")
+    assert page.evaluate("requests.at(-1).time") == pytest.approx(OPENING_TIME + 10, abs=0.01)
+
+
+def test_new_leader_takes_under_six_seconds_of_playback(open_lab):
+    page = open_lab(request="null")
+    act(page, A, "Crash")
+    page.emulate_media(reduced_motion="no-preference")
+    record(page.locator(".cl-playground"), seconds=6)
+    assert read_data(page, ".node.leader", "node") == {str(B)}
+
+
+@pytest.mark.parametrize(("width", "height"), [(360, 640), (1366, 650), pytest.param(390, 664, marks=pytest.mark.slow)])
+def test_front_page_leads_to_a_second_leader_while_python_loads(new_page, site, width, height):
+    page, held = new_page(width=width, height=height, has_touch=True, save_data=False, reduced_motion="reduce"), []
+    page.context.route("**/pyodide.mjs", lambda route: held.append(route))
+    load_page(page, f"{site}/book/intro.html")
+    with page.context.expect_event("request", lambda request: request.url.endswith("pyodide.mjs")):
+        page.get_by_role("link", name="Crash a Raft leader").tap()
+    for part in ".cl-picture", ".cl-notes", ".cl-toggle", ".cl-primary":
+        expect(page.locator(part)).to_be_in_viewport(ratio=1)
+    get_server(page, A).tap()
+    page.get_by_role("button", name="Crash", exact=True).tap()
+    page.get_by_role("button", name="Play", exact=True).tap()
+    expect(page.get_by_text("B is elected leader of term 2.")).to_be_in_viewport(ratio=1)
+    page.get_by_role("button", name="Send a command").tap()
+    expect(page.get_by_text("Loading Python to change this run")).to_be_in_viewport(ratio=1)
+    assert page.evaluate("scrollY") == 0
+    (download,) = held
+    download.continue_()
+    page.get_by_text("B commits x=2 at index 2.").wait_for()
+    assert read_data(page, ".node[data-state=crashed]", "node") == {str(A)}
+
+
+def test_says_why_it_waits_at_the_end_of_the_recording(open_lab):
+    page = open_lab(request=SLOW_PYTHON)
+    skip(page, RECORDED_UNTIL - OPENING_TIME - 1)
+    with busy_python(page):
+        press(page, "Play")
+        expect(page.locator(".cl-note")).to_contain_text("to continue this run")
+    expect(page.locator(".cl-note")).to_be_empty()
 
 
 def test_keeps_running_past_the_recording_and_rewinds(open_lab):
     page = open_lab()
-    skip(page, RECORDED_UNTIL - 6)
+    skip(page, RECORDED_UNTIL - OPENING_TIME - 1)
     press(page, "Play")
     page.wait_for_function("end => document.querySelector('[type=range]').value > end", arg=RECORDED_UNTIL)
     page.get_by_role("slider").press("Home")
@@ -107,7 +175,7 @@ def test_keeps_running_past_the_recording_and_rewinds(open_lab):
 
 def test_stops_at_the_end_of_the_recording_without_python(open_lab):
     page = open_lab(request="null")
-    skip(page, RECORDED_UNTIL - 6)
+    skip(page, RECORDED_UNTIL - OPENING_TIME - 1)
     press(page, "Play")
     expect(page.locator(".cl-note")).to_contain_text("Python isn't available here to continue this run.")
     assert page.get_by_role("button", name="Play").is_visible()
@@ -116,7 +184,6 @@ def test_stops_at_the_end_of_the_recording_without_python(open_lab):
 
 def test_mission_split_vote(open_lab):
     page = open_lab()
-    skip(page, 20)
     for term in 2, 4:
         leader = int(read_data(page, ".node.leader", "node").pop())
         act(page, leader, "Crash")
@@ -142,7 +209,6 @@ def test_message_takes_about_a_second(open_lab):
 
 def test_missions_two_leaders_and_overwritten_entry(open_lab):
     page = open_lab()
-    skip(page, 20)
     act(page, A, "Cut off")
     act(page, A, "Send it a command")
     assert not read_data(page, "[data-done]", "mission")
@@ -178,7 +244,6 @@ def test_mission_lost_entry(open_lab):
 @pytest.mark.parametrize("seed", [0, pytest.param(1, marks=pytest.mark.slow), pytest.param(2, marks=pytest.mark.slow)])
 def test_display_matches_run_after_random_actions(open_lab, seed):
     page, rng = open_lab(), random.Random(seed)
-    skip(page, 15)
     history = [(0, set(), set(), set())]  # an independent model: time, crashed, isolated, blocked
     for _ in range(16):
         _, crashed, isolated, blocked = history[-1]
@@ -233,7 +298,7 @@ def test_display_matches_run_after_random_actions(open_lab, seed):
 def test_failed_action_changes_nothing_and_reports_beside_the_servers(open_lab, python):
     page = open_lab(request=python)
     act(page, A, "Cut off")
-    expect(page.locator(".cl-cluster .cl-note")).to_contain_text("Python")
+    expect(page.locator(".cl-story .cl-note")).to_contain_text("Python")
     assert not page.locator(".severed, .fence").count() and not page.locator(".cl-outage").inner_text()
     choose(page, "Rule turned off", "Vote once per term")
     expect(page.get_by_label("Rule turned off").locator(":checked")).to_contain_text("None")
@@ -241,7 +306,6 @@ def test_failed_action_changes_nothing_and_reports_beside_the_servers(open_lab, 
 
 def test_actions_are_queued_while_python_is_busy(open_lab):
     page = open_lab(request=SLOW_PYTHON)
-    skip(page, 20)
     with busy_python(page):
         page.get_by_role("button", name="Send a command").click(click_count=2)
         open_menu(page, B)
@@ -307,7 +371,6 @@ def test_known_failure_plays_for_each_choice_of_rule(open_lab):
 @pytest.mark.parametrize("isolated", [[A], [C], [A, B], [C, D], [B, E]])
 def test_no_message_passes_through_a_fence(open_lab, isolated):
     page = open_lab()
-    skip(page, 20)
     for node in isolated:
         act(page, node, "Cut off")
     has_fence = bool(page.locator(".fence").count())
@@ -324,7 +387,7 @@ def test_no_message_passes_through_a_fence(open_lab, isolated):
 def test_python_loads_before_the_first_click_unless_data_is_saved(new_page, site, save_data):
     page = new_page(save_data=save_data)
     load_page(page, f"{site}/book/raft_playground.html")
-    page.get_by_text("A is elected leader of term 1.").wait_for()
+    page.wait_for_function("time => document.querySelector('[type=range]')?.value > time", arg=OPENING_TIME + 2)
     if not save_data and not page.workers:
         page.wait_for_event("worker")
     assert len(page.workers) == (0 if save_data else 1)
@@ -332,7 +395,7 @@ def test_python_loads_before_the_first_click_unless_data_is_saved(new_page, site
 
 def test_drops_a_message(open_lab):
     page = open_lab()
-    skip(page, 5.5)
+    skip(page, 10.5 - OPENING_TIME)
     page.locator('.msg[aria-label$="A to B"] .coin').click()
     press(page, "Drop what's in flight from A to B")
     assert page.locator(".msg.stopped").count() == 1
@@ -341,7 +404,6 @@ def test_drops_a_message(open_lab):
 @pytest.mark.parametrize("options", [{}, {"color_scheme": "dark", "width": 390}])
 def test_accessible_and_fits_viewport(open_lab, axe, options):
     page = open_lab(**options)
-    skip(page, 20)
     page.locator(f'.node[data-node="{B}"]').press("Enter")
     assert page.get_by_role("button", name="Crash", exact=True).is_visible() and not axe(page)
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
@@ -364,7 +426,7 @@ def test_destroy_restores_fallback(open_lab):
 
 def test_leader_and_replies_are_filled_in(open_lab):
     page = open_lab()
-    skip(page, 11.6)
+    skip(page, 16.6 - OPENING_TIME)
 
     def read_fills(selector):
         return set(page.locator(selector).evaluate_all("all => all.map(e => getComputedStyle(e).fill)"))

@@ -30,6 +30,7 @@ def test_games_are_recorded_in_the_positions_that_their_alt_text_describes(chrom
         expect(page.get_by_role("status")).to_contain_text("C")
     with open_widget(chromium, "raft_lab", RaftLab().payload, scale=1) as page:
         expect(page.locator(".cl-cluster")).to_contain_text("leader")
+        expect(page.locator(".entry.committed")).to_have_count(5)
 
 
 @pytest.mark.slow

@@ -12,7 +12,7 @@ from consensus_book.chapters.replication.raft_lab.narration import narrate
 from consensus_book.chapters.replication.raft_lab.servers import BookServers
 from consensus_book.chapters.replication.raft_lab.spec import LINK_ACTIONS, NODE_ACTIONS
 from consensus_book.chapters.replication.raft_lab.variants import VARIANTS
-from consensus_book.chapters.replication.raft_lab.widget import OPENING, PICTURED_UNTIL
+from consensus_book.chapters.replication.raft_lab.widget import CRASH, OPENING, OPENING_TIME
 from consensus_book.widgets import RaftLab
 from consensus_lab import Deliver, Drop, Timeout
 from consensus_lab.viz.scene.build import build_scene
@@ -41,8 +41,44 @@ def get_missions(run):
 
 def test_static_output(lab):
     assert "A times out (election)" in lab.transcript and "A has won the first election" in lab.fallback_html
-    servers = simulate_spec(OPENING, PICTURED_UNTIL).run.last
+    servers = simulate_spec(OPENING, OPENING_TIME).run.last
     assert servers[A].role == "leader" and [server.commit_index for server in servers] == [1] * 5
+
+
+def test_recorded_crash_elects_a_second_leader_and_no_recording_completes_a_mission(lab):
+    opening, crash = lab.payload["excerpt"]["notes"], lab.payload["crash"]["notes"]
+    assert opening[-1]["time"] < OPENING_TIME  # so jumping to the recorded crash undoes nothing
+    assert crash[: len(opening)] == opening
+    assert [note["text"] for note in crash[len(opening) :]] == [
+        "A crashes.",
+        "B times out and asks for votes in term 2.",
+        "B is elected leader of term 2.",
+    ]
+    assert not any(note["mission"] for note in crash)
+
+
+@pytest.mark.parametrize(("earlier", "leader"), [([], A), ([(CRASH["time"], "crash", A), (45, "restart", A)], B)])
+def test_hints_complete_the_missions_after_either_recording(earlier, leader):
+    def follow(*actions):
+        return get_missions(play((17, "command"), *earlier, *actions, until=100))
+
+    assert follow((50, "crash", leader), *((50 + i / 100, "timeout", i) for i in (C, D, E))) == {"split-vote"}
+    assert follow((50, "isolate", leader)) == {"two-leaders"}
+    assert "overwritten" in follow(
+        (50, "isolate", leader), (51, "command", leader), (80, "command"), (85, "reconnect", leader)
+    )
+
+
+@pytest.mark.parametrize(
+    ("actions", "waits"),
+    [
+        ([(20, "crash", A), (21, "crash", C), (25, "timeout", D)], [{"start": 20, "end": 25}]),
+        ([(20, "crash", B)], []),
+        ([(14, "isolate", A), (15, "timeout", B), (20, "crash", A)], []),
+    ],
+)
+def test_wait_lasts_from_the_crash_of_the_only_leader_to_the_first_timeout(actions, waits):
+    assert build_excerpt(BookServers(), make_spec(*actions), 29, 30)["waits"] == waits
 
 
 @pytest.mark.ci

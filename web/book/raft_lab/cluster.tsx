@@ -5,7 +5,6 @@ import { findGlyph, Picture, toTarget } from "#lab/panels/picture.tsx";
 import { findBlockedLinks } from "#lab/scene/network.ts";
 import type { Message } from "#lab/scene/types.ts";
 import { useSize } from "#lab/ui/hooks.ts";
-import { Notice } from "#lab/ui/notice.tsx";
 import { Popup } from "#lab/ui/popup.tsx";
 import { NARROW_WIDTH, type Target } from "#lab/views/view.ts";
 import type { LiveRun } from "./live_run.ts";
@@ -16,7 +15,7 @@ import type { Action } from "./types.ts";
 // The legend. Python chooses each message's symbol, in `_get_symbol` of `raft_lab/scene.py`.
 const SYMBOLS = { "?": "vote request", "•": "heartbeat", "+": "entries", "✓": "yes", "−": "no" };
 const NEWS_TIME = 2.5; // how long a majority stays outlined, in simulated time
-const HEIGHT = { wide: 380, narrow: 330 }; // pixels
+const HEIGHT = { wide: 340, narrow: 284 }; // pixels
 
 interface Props {
   live: LiveRun;
@@ -34,6 +33,7 @@ export function Cluster({ live }: Props) {
   const [menu, setMenu] = useState<Menu | null>(null);
   const { nodeCount, messages } = live.run.value;
   const node = menu?.target.node ?? 0;
+  const layout = width < NARROW_WIDTH ? "narrow" : "wide";
 
   function select(target: Target | null) {
     if (!target) {
@@ -53,13 +53,9 @@ export function Cluster({ live }: Props) {
   }
   return (
     <div ref={ref} class="cl-cluster" onPointerDown={pauseOnMessage}>
-      <Ring
-        live={live}
-        height={HEIGHT[width < NARROW_WIDTH ? "narrow" : "wide"]}
-        onSelect={select}
-      />
+      <Ring live={live} height={HEIGHT[layout]} onSelect={select} />
       <Tally live={live} />
-      <Logs live={live} />
+      <Logs live={live} layout={layout} />
       <p class="cl-symbols">
         {Object.entries(SYMBOLS).map(([symbol, text]) => (
           <span>
@@ -68,7 +64,6 @@ export function Cluster({ live }: Props) {
           </span>
         ))}
       </p>
-      <Notice tasks={live.tasks} />
       {menu && node < nodeCount && (
         <Popup
           label={menu.message ? "Message" : "Server"}

@@ -5,6 +5,9 @@
  * with it. A change therefore takes effect only when Python has applied it. The components read
  * the signals of a `LiveRun`, and call `act`, `restart` and `seek`.
  *
+ * Most readers first crash the leader, often before Python has loaded. So the payload has one such
+ * crash, recorded. It is an ordinary excerpt with its own spec, from which Python can carry on.
+ *
  * All times here are simulated, and a picture's time on screen is the same number. A signal's
  * `value` is its current content, and whatever reads it is updated when it changes.
  */
@@ -19,22 +22,27 @@ import { getErrorMessage, isMotionAllowed } from "#lab/shared/values.ts";
 import type { ElementRef } from "#lab/ui/hooks.ts";
 import { useServices } from "#lab/ui/services.ts";
 import { type Ask, type Tasks, useTasks } from "#lab/ui/tasks.ts";
-import type { Action, Excerpt, Spec } from "./types.ts";
+import type { Action, Excerpt, RaftLabPayload, Spec } from "./types.ts";
 
-const START_TIME = 5; // skips half of the wait for the first timeout
+const START_TIME = 5; // of a new run; skips half of the wait for the first timeout
 const PREFETCH = 20; // fetch the next excerpt when less simulated time than this remains
 const UNITS_PER_SECOND = 1.1; // simulated time, at normal speed; a message takes about 1.2
+const FAST_FORWARD = 5; // how many times faster a `Wait` plays
 
 export class LiveRun {
   /** The reader's changes, in the order of the clicks. */
   readonly tasks: Tasks;
+  /** The request for the next excerpt, ahead of playback. */
+  readonly background: Tasks;
   readonly excerpt: Signal<Excerpt>;
+  readonly #payload: RaftLabPayload;
+  readonly #isPythonReady: () => boolean;
   /** While Python computes an excerpt, the time at which playback is held. Otherwise null. */
   readonly #heldAt = signal<number | null>(null);
   /** Its position is the simulated time. */
   readonly player = new Player(() => ({
     end: this.#heldAt.value ?? this.excerpt.value.end,
-    getDuration: () => 1 / UNITS_PER_SECOND,
+    getDuration: (time) => this.#getDuration(time),
     isGrowing: true,
   }));
   readonly time = this.player.position;
@@ -71,12 +79,31 @@ export class LiveRun {
     const { stop, end } = this.excerpt.value;
     return this.time.value >= end ? stop : null;
   });
+  /** Whether playback has run out, and is waiting for the next excerpt. */
+  readonly isStalled = computed(
+    () => this.time.value >= this.excerpt.value.end && this.background.isPending(),
+  );
+  readonly isFastForwarding = computed(() => {
+    const time = this.time.value;
+    const isMoving = this.player.playing.value && this.#heldAt.value === null;
+    return (
+      isMoving && this.excerpt.value.waits.some(({ start, end }) => start <= time && time < end)
+    );
+  });
   readonly #isPast = ({ time }: { time: number }) => time <= this.time.value;
 
-  constructor(tasks: Tasks, opening: Excerpt) {
+  constructor(
+    payload: RaftLabPayload,
+    tasks: Tasks,
+    background: Tasks,
+    isPythonReady: () => boolean,
+  ) {
+    this.#payload = payload;
     this.tasks = tasks;
-    this.excerpt = signal(opening);
-    this.player.seek(START_TIME);
+    this.background = background;
+    this.#isPythonReady = isPythonReady;
+    this.excerpt = signal(payload.excerpt);
+    this.player.seek(payload.time ?? START_TIME);
     this.latest.value = this.time.value;
   }
 
@@ -87,6 +114,8 @@ export class LiveRun {
       return;
     }
     this.tasks.enqueue(action.kind, "change this run", (ask) => {
+      const recording = this.#findRecording(action);
+      if (recording) return this.#show(recording.excerpt, recording.time, { isChanged: true });
       const earlier = this.excerpt.value.spec.actions.filter(this.#isPast);
       // The scene's times are rounded to thousandths. Acting two thousandths from now puts the
       // action after every step that the reader has seen, whichever way its time was rounded.
@@ -127,6 +156,25 @@ export class LiveRun {
     });
   }
 
+  /** Return the seconds that playback takes from a whole-numbered time to the next. */
+  #getDuration(from: number) {
+    const to = from + 1;
+    const isFast = this.excerpt.value.waits.some(({ start, end }) => start < to && to <= end);
+    return (isFast ? 1 / FAST_FORWARD : 1) / UNITS_PER_SECOND;
+  }
+
+  /** Return the recorded crash and its time, if it should stand in for an action now. */
+  #findRecording({ kind, node }: Action) {
+    const { excerpt: opening, crash, time: openingTime = START_TIME } = this.#payload;
+    if (!crash || this.#isPythonReady()) return null;
+    const recorded = crash.spec.actions.at(-1)!;
+    if (kind !== recorded.kind || node !== recorded.node) return null;
+    const isRewound = this.excerpt.value === crash && !this.#isPast(recorded);
+    const isUnchanged = this.excerpt.value === opening || isRewound;
+    if (!isUnchanged || this.time.value < openingTime) return null;
+    return { excerpt: crash, time: recorded.time };
+  }
+
   /** Go to a time in a new excerpt, of this run or of one with `changes` to its spec. */
   async #load(ask: Ask, time: number, changes?: Partial<Spec>) {
     this.#heldAt.value = this.time.value;
@@ -134,11 +182,14 @@ export class LiveRun {
     const excerpt = await fetchExcerpt(ask, spec, time).finally(() => {
       this.#heldAt.value = null;
     });
+    this.#show(excerpt, time, { isChanged: !!changes });
+  }
+  #show(excerpt: Excerpt, time: number, { isChanged }: { isChanged: boolean }) {
     batch(() => {
       const wasPlaying = this.player.playing.value;
       this.excerpt.value = excerpt;
       // A change discards the rest of the old run, so the slider now ends here.
-      if (changes) this.latest.value = Math.min(time, excerpt.end);
+      if (isChanged) this.latest.value = Math.min(time, excerpt.end);
       this.player.seek(time);
       if (wasPlaying) this.player.play();
     });
@@ -159,9 +210,12 @@ export async function fetchExcerpt(ask: Ask, { own, ...spec }: Partial<Spec>, ti
 }
 
 /** Create the run, and play it while an element is on screen. */
-export function useLiveRun(ref: ElementRef, opening: Excerpt) {
+export function useLiveRun(ref: ElementRef, payload: RaftLabPayload) {
+  const { request, preload, isPythonLoading } = useServices();
+  const isPythonReady = () => !!request && !isPythonLoading?.();
   const tasks = useTasks();
-  const live = useMemo(() => new LiveRun(tasks, opening), []);
+  const background = useTasks();
+  const live = useMemo(() => new LiveRun(payload, tasks, background, isPythonReady), []);
   useAnimation(ref, live.player);
   useLayoutEffect(() => {
     if (isMotionAllowed()) live.player.play();
@@ -170,14 +224,12 @@ export function useLiveRun(ref: ElementRef, opening: Excerpt) {
     live.latest.value = Math.max(live.latest.peek(), live.time.value);
   });
   usePrefetch(live);
-  const { preload } = useServices();
-  useEffect(() => preload?.(), []); // Every click needs Python.
+  useEffect(() => preload?.(), []); // Nearly every click needs Python.
   return live;
 }
 
 /** Fetch the next excerpt ahead of playback. A failure is reported when playback gets there. */
-function usePrefetch({ tasks, excerpt, player, time }: LiveRun) {
-  const background = useTasks();
+function usePrefetch({ tasks, background, excerpt, player, time }: LiveRun) {
   // A prefetch that failed: the excerpt that it was to follow, and the error message.
   const failure = useSignal<{ after: Excerpt; text: string } | null>(null);
 

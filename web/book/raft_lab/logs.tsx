@@ -10,7 +10,8 @@ import { getField } from "#lab/views/nodes.ts";
 import { attrs, svg } from "#lab/views/svg.ts";
 import type { LiveRun } from "./live_run.ts";
 
-const ROW_PITCH = 37; // pixels
+// Pitches are in pixels. A low row has its text on one line, which takes a wider column.
+const GRIDS = { wide: { rowPitch: 37 }, narrow: { rowPitch: 21, maxColumns: 4 } };
 
 const getTerm = (state: NodeState) => chipsText(getField(state, "current_term"));
 
@@ -47,14 +48,14 @@ export function Tally({ live }: { live: LiveRun }) {
 }
 
 /** The servers' logs as aligned rows, drawn by the same panel as in a figure. */
-export function Logs({ live }: { live: LiveRun }) {
+export function Logs({ live, layout }: { live: LiveRun; layout: keyof typeof GRIDS }) {
   const { ref, width } = useSize();
   const run = live.run.value;
   const k = live.k.value;
   useLayoutEffect(() => {
     if (!width) return;
     const ruler = getRuler(ref.current!);
-    const { height, draw } = createLogPanel({ run, ruler }, { width, rowPitch: ROW_PITCH });
+    const { height, draw } = createLogPanel({ run, ruler }, { width, ...GRIDS[layout] });
     ref.current!.replaceChildren(
       svg(
         "svg.cl-network.cl-logs",
@@ -62,6 +63,6 @@ export function Logs({ live }: { live: LiveRun }) {
         draw(k),
       ),
     );
-  }, [run, k, width]);
+  }, [run, k, width, layout]);
   return <div ref={ref} class="cl-log-table" />;
 }

@@ -16,17 +16,11 @@ import { Code } from "./code.tsx";
 import { Playback, Settings } from "./controls.tsx";
 import { useLiveRun } from "./live_run.ts";
 import { Missions, Story } from "./story.tsx";
-import type { Excerpt } from "./types.ts";
+import type { RaftLabPayload } from "./types.ts";
 
-interface RaftLabPayload {
-  excerpt: Excerpt;
-  /** The challenges whose drafts it can run, latest first. */
-  drafts: string[];
-}
-
-export function RaftLab({ payload: { excerpt, drafts } }: WidgetProps<RaftLabPayload>) {
+export function RaftLab({ payload }: WidgetProps<RaftLabPayload>) {
   const ref = useRef<HTMLElement>(null);
-  const live = useLiveRun(ref, excerpt);
+  const live = useLiveRun(ref, payload);
   const counterexample = live.counterexample.value;
   const { own } = live.excerpt.value.spec;
   useDraftSync();
@@ -43,9 +37,11 @@ export function RaftLab({ payload: { excerpt, drafts } }: WidgetProps<RaftLabPay
       >
         <Missions live={live} />
         <Cluster live={live} />
-        <Story live={live} />
-        <Playback live={live} />
-        <Settings live={live} draft={findDraft(drafts)} />
+        <div class="cl-playback">
+          <Story live={live} />
+          <Playback live={live} />
+        </div>
+        <Settings live={live} draft={findDraft(payload.drafts)} />
         {own && <Code live={live} />}
       </section>
       {counterexample && (

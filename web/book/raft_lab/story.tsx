@@ -3,6 +3,7 @@
 import { useRef, useState } from "preact/hooks";
 import { joinWords } from "#lab/shared/text.ts";
 import { Icon } from "#lab/ui/icons.tsx";
+import { Notice } from "#lab/ui/notice.tsx";
 import { Popup } from "#lab/ui/popup.tsx";
 import type { LiveRun } from "./live_run.ts";
 import type { Mission } from "./types.ts";
@@ -48,15 +49,17 @@ export function Missions({ live }: { live: LiveRun }) {
   );
 }
 
-/** Any failure, the faults in the network, and the latest notes. */
+/** What Python is doing, any failure, the faults in the network, and the latest notes. */
 export function Story({ live }: { live: LiveRun }) {
   const run = live.run.value;
   const k = live.k.value;
   const violation = run.violations.find(({ violated }) => violated <= k);
   const failure = violation && `${violation.name} is violated: ${violation.why}.`;
   const notes = live.notes.value.slice(-VISIBLE_NOTES).reverse();
+  const showsPrefetch = live.isStalled.value && !live.tasks.status.value;
   return (
     <div class="cl-story">
+      <Notice tasks={showsPrefetch ? live.background : live.tasks} canCancel={!showsPrefetch} />
       <p class="cl-violation" role="status">
         {live.stop.value?.text ?? failure}
       </p>
@@ -64,8 +67,13 @@ export function Story({ live }: { live: LiveRun }) {
         {describeNetwork(live)}
       </p>
       <div class="cl-notes">
-        {notes.map(({ text }) => (
-          <p>{text}</p>
+        {notes.map(({ text }, i) => (
+          <p>
+            {text}
+            {i === 0 && live.isFastForwarding.value && (
+              <span> Fast-forwarding to the first timeout…</span>
+            )}
+          </p>
         ))}
         {!notes.length && (
           <p>There's no leader yet. Whoever times out first will start an election.</p>

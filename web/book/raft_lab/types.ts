@@ -1,6 +1,6 @@
 /*
- * The JSON of the Raft playground. Python declares the same types in `spec.py` and `excerpt.py` of
- * `consensus_book/chapters/replication/raft_lab`. All times are simulated.
+ * The JSON of the Raft playground. Python declares the same types in `spec.py`, `excerpt.py` and
+ * `widget.py` of `consensus_book/chapters/replication/raft_lab`. All times are simulated.
  */
 
 import type { Link, Scene } from "#lab/scene/types.ts";
@@ -57,6 +57,12 @@ export interface Note {
   mission: string | null;
 }
 
+/** The time from the crash of the only leader to the next timeout. */
+export interface Wait {
+  start: number;
+  end: number;
+}
+
 /** An item of the "Rule turned off" menu: a variant of Raft that lacks one rule. */
 export interface Rule {
   /** The variant. `Spec.rule` holds this name. */
@@ -84,9 +90,20 @@ export interface Excerpt {
   timeout: number;
   networks: Network[];
   notes: Note[];
+  waits: Wait[];
   /** The numbers of servers to choose from. */
   sizes: number[];
   /** The first turns nothing off. */
   rules: Rule[];
   missions: Mission[];
+}
+
+export interface RaftLabPayload {
+  /** The challenges whose drafts it can run, latest first. */
+  drafts: string[];
+  excerpt: Excerpt;
+  /** Where playback starts. The default is shortly before the first election. */
+  time?: number;
+  /** The same run with a crash of its leader as the last action, to play while Python loads. */
+  crash?: Excerpt;
 }

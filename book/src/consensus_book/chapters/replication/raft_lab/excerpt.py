@@ -8,13 +8,13 @@ from bisect import bisect_left
 from typing import TypedDict
 
 from consensus_book.chapters.replication.raft_lab.failures import Stop
-from consensus_book.chapters.replication.raft_lab.narration import Mission, Note, narrate
+from consensus_book.chapters.replication.raft_lab.narration import Mission, Note, narrate, read_state
 from consensus_book.chapters.replication.raft_lab.scene import build_playground_scene
 from consensus_book.chapters.replication.raft_lab.servers import Servers
 from consensus_book.chapters.replication.raft_lab.simulation import MAX_RUN_EVENTS, Link, NetworkState, simulate_actions
 from consensus_book.chapters.replication.raft_lab.spec import CLUSTER_SIZES, Spec
 from consensus_book.chapters.replication.raft_lab.variants import VARIANTS
-from consensus_lab import ProtocolError, System
+from consensus_lab import Crash, ProtocolError, Run, System, Timeout
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft import with_history
 from consensus_lab.viz.scene.types import Scene
@@ -36,6 +36,13 @@ class Network(TypedDict):
     blocked: list[Link]
 
 
+class Wait(TypedDict):
+    """The time from the crash of the only leader to the next timeout. Playback fast-forwards through it."""
+
+    start: float
+    end: float
+
+
 class Rule(TypedDict):
     """An item in the menu of rules to turn off."""
 
@@ -54,6 +61,7 @@ class Excerpt(TypedDict):
     timeout: float  # the longest election timeout
     networks: list[Network]  # since time 0
     notes: list[Note]  # since time 0
+    waits: list[Wait]  # since time 0
     sizes: tuple[int, ...]
     rules: list[Rule]
     missions: list[Mission]
@@ -88,6 +96,7 @@ def build_excerpt(servers: Servers, spec: Spec, start: float, end: float) -> Exc
         "timeout": max(Raft.timeouts),
         "networks": [_describe_network(network) for network in networks],
         "notes": notes,
+        "waits": _list_waits(run),
         "sizes": CLUSTER_SIZES,
         "rules": [{"name": name, "group": variant.group} for name, variant in VARIANTS.items()],
         "missions": servers.missions,
@@ -97,6 +106,23 @@ def build_excerpt(servers: Servers, spec: Spec, start: float, end: float) -> Exc
 def _add_history(system: System) -> System:
     """Make the servers keep the history variables that Raft's properties read."""
     return system.replace(protocol=with_history(system.classes[0]), n=system.n)
+
+
+def _list_waits(run: Run) -> list[Wait]:
+    waits: list[Wait] = []
+    start = None
+    for step, (time, event) in enumerate(zip(run.times, run.events), 1):
+        if isinstance(event, Crash) and _list_leaders(run, step - 1) == [event.node]:
+            start = time
+        elif isinstance(event, Timeout) and start is not None:
+            waits.append({"start": round(start, 3), "end": round(time, 3)})
+            start = None
+    return waits
+
+
+def _list_leaders(run: Run, step: int) -> list[int]:
+    alive = [node for node in run.system.nodes if node not in run.configurations[step].crashed]
+    return [node for node in alive if read_state(run, step, node)["role"] == "leader"]
 
 
 def _describe_network(network: NetworkState) -> Network:
