@@ -19,6 +19,8 @@ import { createLoader } from "./loader.ts";
 
 export { createLinks, createLoader, loadFonts };
 
+const MAX_IDLE_WAIT_MS = 1000;
+
 /** What book_widgets.py knows about the site. URLs are relative to this script. */
 interface Site {
   /** The URL of each bundle, by name. */
@@ -88,6 +90,12 @@ function createServices({ scripts = {}, python }: Site) {
   return services;
 }
 
+function whenIdle(callback: () => void) {
+  // A slow phone is never idle while a widget plays, and Safari has no idle callbacks.
+  if ("requestIdleCallback" in window) requestIdleCallback(callback, { timeout: MAX_IDLE_WAIT_MS });
+  else setTimeout(callback);
+}
+
 /**
  * Start Python when the browser is idle, so that the first request is fast. It is a large download,
  * so skip this if the reader has asked the browser to save data.
@@ -96,7 +104,6 @@ function warmUp({ request, load }: Services) {
   const { connection } = navigator as { connection?: { saveData: boolean } };
   if (!request || location.protocol === "file:" || connection?.saveData) return;
   const figure = listWidgets().find(({ dataset }) => /^(figure|stage)$/.test(dataset.widget!));
-  const whenIdle = window.requestIdleCallback ?? setTimeout;
   whenIdle(async () => {
     const python = await load("python").catch(() => null); // The first request will report this.
     if (!python) return;
