@@ -6,7 +6,7 @@ from tests.browser import load_page, scroll_to_widget
 
 FIGURE = "[data-widget=figure]"
 # A preload asks for its bundle in an idle callback, and those run in order.
-WAIT_UNTIL_IDLE = "new Promise(resolve => requestIdleCallback(() => requestIdleCallback(() => resolve())))"
+WAIT_UNTIL_IDLE = "new Promise(resolve => requestIdleCallback(() => setTimeout(resolve, 100), { timeout: 2000 }))"
 
 
 @pytest.fixture
