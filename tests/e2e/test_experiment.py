@@ -10,7 +10,9 @@ from tests.browser import load_page, scroll_to_widget
 from tests.e2e.legibility import VIEWPORT_HEIGHT, find_defects, visit_moments
 from tools.notebooks import BOOK, NOTEBOOKS
 
-PAGES = [path.relative_to(BOOK).with_suffix("") for path in NOTEBOOKS if '"Experiment(' in path.read_text("utf-8")]
+PAGES = [
+    path.relative_to(BOOK).with_suffix("") for path in NOTEBOOKS if "# Figure: the plot of" in path.read_text("utf-8")
+]
 
 
 @pytest.fixture
