@@ -17,7 +17,7 @@ from tools.stills import add_still
 # The part of each kind of widget that is its picture.
 PICTURES = {
     "adversary_game": ".cl-board",
-    "derive": ".cl-derive-box",
+    "derive": ".cl-level",
     "experiment": ".cl-panes",
     "figure": ".cl-panes",
     "linearization_points": ".cl-puzzle",
@@ -27,7 +27,8 @@ PICTURES = {
     "state_graph": ".cl-map",
 }
 HIDE_CONTROLS = """
-.cl-map > :is(header, .readout, footer), .cl-details, .cl-puzzle > header, .cl-lanes ~ p { display: none !important }
+.cl-map > :is(header, .readout, footer), .cl-puzzle > header, .cl-lanes ~ p { display: none !important }
+.cl-level > footer { display: none !important }
 [data-widget] > *, .cl-fig { border-color: transparent !important; border-radius: 0 !important }
 """
 WINDOW = {"width": WIDTH, "height": 1000}
@@ -78,8 +79,6 @@ def prepare_game(page, kind, payload):
         _, second = payload["sides"]
         for name in PICTURED_GROUP:
             page.get_by_label(f"{name} {second['action']}", exact=True).dispatch_event("click")
-    elif kind == "derive":
-        page.get_by_label("Key lines").filter(has_text="self").wait_for()  # They are decompressed after it mounts.
 
 
 def take_screenshot(element):

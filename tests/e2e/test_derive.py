@@ -1,200 +1,228 @@
 """Browser tests for the Derive widget."""
 
+import json
 import re
 
 import pytest
 from playwright.sync_api import expect
 
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS
-from consensus_book.widgets import Derive
+from tests.book.variables import read_cells
 from tests.browser import load_page
+from tests.e2e.games import SLOW_PYTHON, busy_python, get_button, get_message, get_node
 from tests.e2e.harness import PYTHON
+from tools.payloads import iter_widgets
 
-TITLES = {draft.protocol.__name__: draft.title for draft in (*DRAFTS, *DETOURS)}
 STEPS = [draft.protocol.__name__ for draft in DRAFTS]
-VERDICT_LABELS = {"holds": "It works", "disagrees": "Two nodes disagree", "stuck": "It gets stuck"}
-
-
-@pytest.fixture(scope="module")
-def widget():
-    return Derive()
+WINS = ["C", "AC BC", "AC BC CA CB AC BC", "AC CA AC C BC CB BC"]
 
 
 @pytest.fixture
-def derive(show, widget):
-    """Return a function that opens the first draft, by default without Python."""
+def derive(harness):
+    """Return a function that opens the book's stored widget, at a level or with other saved progress."""
+    [output] = [output for cell in read_cells("derive_paxos") for output in cell.get("outputs", ())]
+    [(kind, payload)] = iter_widgets(output["data"]["text/html"])
 
-    def derive(request="null", **options):
-        page = show(widget, request, **{"width": 892, "reduced_motion": "reduce", **options})
-        page.locator("[data-guess]").first.wait_for()
+    def derive(request=PYTHON, at=0, stored=None, **media):
+        harness.emulate(**{"width": 892, "reduced_motion": "reduce", **media})
+        stored = stored or json.dumps({"at": at, "reached": at})
+        harness.page.evaluate("stored => localStorage.setItem('consensus-lab derive', stored)", stored)
+        page = harness.show(kind, payload, request)
+        page.locator(".cl-draft").wait_for()
         return page
 
     return derive
 
 
-def get_title(page):
-    return page.locator("h4").inner_text().partition(": ")[2]
+def get_caption(page):
+    return page.locator(".cl-last-move > p")
 
 
-def has_counterexample(page, draft):
-    """Return whether the figure shows the draft's run, ending in its violation."""
-    page.get_by_role("button", name="Explore").click()
-    stage = page.locator(".cl-explorer")
-    assert draft["name"] in stage.locator(".cl-meta").inner_text()
-    stage.locator(".cl-chip.violated", has_text=draft["found"]["breaks"]).wait_for()
-    count, events = stage.locator(".cl-count").inner_text(), draft["found"]["events"]
-    page.get_by_role("button", name="Back to the text").click()
-    return count.startswith(f"{events} / {events}")
+def get_outcome(page):
+    return page.locator(".cl-level .cl-result")
+
+
+def get_target(page, move):
+    """Return the message from A to C for "AC", and the node for "C"."""
+    return get_node(page, move) if len(move) == 1 else get_message(page, " to ".join(move))
+
+
+def play(page, moves, press=lambda target: target.click()):
+    for move in moves.split():
+        before = get_caption(page).inner_text()
+        press(get_target(page, move))
+        expect(get_caption(page)).not_to_have_text(before)
+        expect(page.locator(".cl-level .msg.bare, .cl-level .timer, .msg[aria-label*=Accepted]")).to_have_count(0)
+
+
+def fix(page, name):
+    get_button(page, "Fix it").click()
+    page.locator(f"[data-fix={name}]").click()
+
+
+@pytest.mark.parametrize(("width", "height"), [(390, 664), pytest.param(1366, 650, marks=pytest.mark.slow)])
+def test_whole_game_fits_the_window_and_plays_with_pyodide(site, new_page, width, height):
+    page = new_page(width=width, height=height, reduced_motion="reduce", has_touch=True, save_data=False)
+    load_page(page, f"{site}/book/intro.html")
+    with page.expect_worker():  # Python starts before any move.
+        page.get_by_role("link", name="Invent Paxos", exact=True).click()
+    screen = page.locator(".cl-screen")
+    for moves, right in zip(WINS, STEPS[1:]):
+        expect(get_node(page, "C")).to_be_visible()
+        expect(screen).to_be_in_viewport(ratio=0.99)
+        play(page, moves, lambda target: target.tap())
+        get_button(page, "Fix it").tap()
+        expect(page.locator(".cl-fix").last).to_be_in_viewport(ratio=1)
+        expect(page.locator(".cl-level")).to_be_in_viewport(ratio=0.99)
+        expect(screen).not_to_contain_text("Paxos")
+        page.locator(f"[data-fix={right}]").tap()
+    play(page, "BC AC CB BC")
+    expect(get_outcome(page)).to_contain_text("another way")
+    get_button(page, "I’m convinced").tap()
+    page.get_by_role("link", name="Getting to a decision").click()
+    expect(page.locator(":target > h2")).to_contain_text("Getting to a decision")
 
 
 @pytest.mark.slow
-def test_counterexamples_play_without_python(derive, widget):
-    page, drafts = derive(), {draft["name"]: draft for draft in widget.payload["drafts"]}
-    for name, right in zip(STEPS, [*STEPS[1:], None]):
-        draft = drafts[name]
-        assert get_title(page) == TITLES[name] and page.locator(".cl-verdict").count() == 0  # predict before reveal
-        page.locator("[data-guess=disagrees]").click()
-        assert VERDICT_LABELS[draft["found"]["kind"]] in page.locator(".cl-verdict h5").inner_text()
-        if not right:
-            break
-        assert has_counterexample(page, draft)
-        wrong = next(fix for fix in draft["fixes"] if fix != right)
-        page.locator(f"[data-fix={wrong}]").click()
-        assert has_counterexample(page, drafts[wrong])
-        page.locator(f"[data-fix={right}]").click()
-        page.locator("[data-go]").click()
-    assert "no violation" in page.locator(".cl-verdict").inner_text()
+def test_can_be_finished_without_python(derive):
+    page = derive("null")
+    for right in STEPS[1:]:
+        get_button(page, "Show me").click()
+        fix(page, right)
+    get_button(page, "Show me").click()
+    get_button(page, "I’m convinced").click()
+    expect(page.get_by_role("heading", name="You’ve invented Paxos")).to_be_visible()
 
 
-@pytest.mark.parametrize("width", [892, 390])
-def test_code_stays_in_view_and_follows_the_counterexample(derive, width):
-    page = derive(width=width)
-    page.locator("[data-guess=stuck]").click()
-    page.locator("[data-fix=HalfIsEnough]").click()
-    page.get_by_label("Timeline").press("Home")
-    code = page.get_by_role("group", name="Running code")
-    expect(code).to_contain_text("len(self.nodes) // 2")
-    expect(code.locator(".ran")).to_have_count(0)
-    page.get_by_label("Timeline").press("End")
-    expect(code.locator(".key")).to_be_in_viewport()
-    expect(page.locator(".cl-fig")).to_be_in_viewport(ratio=1)
+def test_clicks_wait_for_python_after_the_recorded_opening(derive):
+    page = derive(SLOW_PYTHON, at=2)
+    with busy_python(page):
+        play(page, "AC BC")
+        get_target(page, "CA").click()
+        get_target(page, "CB").click()
+        expect(page.locator(".cl-note")).to_contain_text("Python")
+    expect(page.locator(".msg[aria-label*='Accept 1']")).to_have_count(2)
 
 
-def test_prediction_is_compared_with_verdict(derive):
-    page = derive()
-    page.get_by_role("button", name="It can get stuck").click()
-    assert "as you predicted" in page.locator(".cl-verdict").inner_text()
-    assert page.evaluate("document.activeElement.className") == "cl-verdict"
-    assert "After 5 events" in page.locator(".cl-verdict[role=status]").inner_text()
-    page.locator("[data-fix=ManyBallots]").click()
-    page.locator("[data-go]").click()
-    page.get_by_role("button", name="It works").click()
-    assert "not what you predicted" in page.locator(".cl-verdict").inner_text()
-    assert page.locator("[data-guess]").count() == 0
+@pytest.mark.parametrize(("python", "voter"), [(PYTHON, "A"), ("null", "C")], ids=["python", "recorded"])
+def test_show_me_finishes_the_reader_s_attack_if_python_answers(derive, python, voter):
+    page = derive(python, at=1)
+    for _ in range(2):
+        play(page, "BA")
+        get_button(page, "Show me").click()
+        expect(get_outcome(page)).to_contain_text(f"{voter} voted in both ballots")
+        get_button(page, "Start over").click()
+
+
+@pytest.mark.parametrize(("at", "effect"), [(1, "the tie ends"), (2, "B adopted red")])
+def test_shows_the_fix_at_work_where_no_attack_carries_over(derive, at, effect):
+    page = derive("null", at=at)
+    get_button(page, "See the fix work").click()
+    expect(get_outcome(page)).to_contain_text(effect)
+    get_button(page, "My turn").click()
+    expect(get_outcome(page)).to_be_empty()
+
+
+def test_hint_gives_the_idea_before_the_move(derive):
+    page = derive("null")
+    get_button(page, "Hint").click()
+    expect(get_caption(page)).to_contain_text("break the tie")
+    expect(get_node(page, "C")).to_have_attribute("aria-pressed", "false")
+    for _ in range(2):
+        get_button(page, "Hint").click()
+        expect(get_node(page, "C")).to_have_attribute("aria-pressed", "true")
+        play(page, "AC BC")
+        expect(page.locator(".cl-level")).to_contain_text("No win from here")
+        get_button(page, "Hint").click()
+        expect(get_caption(page)).to_contain_text("Undo 2 moves")
+        get_button(page, "Undo").dblclick()
+
+
+def test_own_attack_is_replayed_after_a_reload(derive):
+    page = derive(at=3)
+    play(page, "BC C AC CA AC CB BC")
+    expect(get_outcome(page)).to_contain_text("forgot its promise")
+    fix(page, "Paxos")
+    page.reload()
+    for _ in range(2):
+        get_button(page, "Replay my attack").click()
+        expect(get_outcome(page)).to_contain_text("fails now")
+        expect(get_caption(page)).to_have_text("C has promised 1B, so it ignores A’s request.")
+        get_button(page, "Undo").click()
+        expect(get_caption(page)).to_contain_text("C restarts, and still has its promise")
+        get_button(page, "Start over").click()
+
+
+def test_wrong_fix_rests_on_its_cause_and_leads_back_to_the_winning_board(derive):
+    page = derive("null")
+    play(page, "C")
+    get_button(page, "Fix it").click()
+    for draft in DETOURS[:2]:
+        page.locator(f"[data-fix={draft.protocol.__name__}]").click()
+        expect(page.locator(".cl-moments li")).to_have_count(len(draft.moments))
+        _, cause, *_ = draft.moments[-2]
+        expect(page.locator(".cl-moments [aria-current]")).to_contain_text(cause)
+        expect(page.get_by_role("group", name="Running code").locator(".key")).to_be_in_viewport()
+        get_button(page, "Pick another").click()
+        expect(get_node(page, "C")).to_have_attribute("data-state", "crashed")
 
 
 def test_progress_survives_reload_until_reset(derive):
     page = derive()
-    assert page.get_by_role("button", name="Start over").count() == 0
-    page.locator("[data-guess=holds]").click()
-    page.locator("[data-fix=HalfIsEnough]").click()
-    page.locator("[data-fix=ManyBallots]").click()
-    page.locator("[data-go]").click()
-    page.locator("h4", has_text="Many ballots").wait_for()
+    expect(page.get_by_role("button", name="not reached yet")).to_have_count(4)
+    play(page, "C")
+    fix(page, "ManyBallots")
     page.reload()
-    page.locator("h4").wait_for()
-    assert get_title(page) == "Many ballots" and page.locator(".cl-verdict").count() == 0
-    page.locator("[data-step='0']").click()
-    assert "not what you predicted" in page.locator(".cl-verdict").inner_text()
-    assert page.locator("[data-fix=HalfIsEnough]").get_attribute("data-status") == "wrong"
-    assert page.locator("[data-fix=ManyBallots]").get_attribute("data-status") == "right"
-    page.get_by_role("button", name="Start over").click()
-    assert page.locator(".cl-verdict").count() == 0 and page.locator("[data-step='1']").is_disabled()
+    expect(page.locator(".cl-rule")).to_contain_text("Many ballots")
+    get_button(page, "Draft 1: One ballot").click()
+    play(page, "C")
+    get_button(page, "Fix it").click()
+    expect(page.locator("[data-fix=ManyBallots]")).to_have_attribute("data-status", "right")
+    get_button(page, "Reset all").click()
+    expect(page.get_by_role("button", name="not reached yet")).to_have_count(4)
+    expect(get_outcome(page)).to_be_empty()
 
 
-INVALID_STATE = '{"at": 9, "reached": "x", "answers": {"Paxos": 1}, "tried": {"OneBallot": "<b>"}}'
+INVALID_STATE = '{"at": 9, "reached": "x", "attacks": {"OneBallot": null}, "tried": {"OneBallot": "<b>"}}'
+PREDICTIONS = '{"at": 3, "reached": 4, "answers": {"PromiseAndAdopt": "holds"}, "tried": {"AskFirst": ["PromiseOnly"]}}'
 
 
-@pytest.mark.parametrize("stored", ["{", "[]", INVALID_STATE])
-def test_ignores_invalid_saved_state(derive, stored):
-    page = derive()
-    page.evaluate("stored => localStorage.setItem('consensus-lab derive', stored)", stored)
-    page.reload()
-    page.locator("[data-guess]").first.wait_for()
-    assert get_title(page) == "One ballot" and page.locator(".cl-verdict").count() == 0
-
-
-def test_locked_drafts_hide_their_titles(derive):
-    page = derive()
-    assert page.get_by_role("button", name="not reached yet").count() == 4
-    assert "Many ballots" not in page.locator(".cl-derive-box").inner_text()
-    page.locator("[data-guess=stuck]").click()
-    page.locator("[data-fix=ManyBallots]").click()
-    assert page.get_by_role("button", name="Draft 2: Many ballots").is_enabled()
-
-
-def test_rerun_matches_recorded_result(derive):
-    page = derive(PYTHON)
-    page.locator("[data-guess=stuck]").click()
-    page.get_by_text("Code and search details").click()
-    page.get_by_role("button", name="Rerun the search").click()
-    result = page.get_by_text("the same as recorded")
-    assert result.inner_text().startswith(f"{len(DRAFTS[0].graph):,} configurations in ")
-
-
-def test_rerun_without_python_shows_notice(derive):
-    page = derive()
-    page.locator("[data-guess=stuck]").click()
-    page.get_by_text("Code and search details").click()
-    page.get_by_role("button", name="Rerun the search").click()
-    page.get_by_text("Python isn't available here to run the search.").wait_for()
+@pytest.mark.parametrize(("stored", "number"), [("{", 1), ("[]", 1), (INVALID_STATE, 1), (PREDICTIONS, 4)])
+def test_plays_with_invalid_or_outdated_progress(derive, stored, number):
+    page = derive(stored=stored)
+    expect(page.locator("[aria-current=step]")).to_have_text(str(number))
+    expect(get_button(page, "Replay my attack")).to_have_count(0)
+    play(page, "AC")
 
 
 def test_keyboard_navigation(derive):
     page = derive()
-    page.locator("[data-guess=holds]").focus()
-    page.keyboard.press("Tab")
-    page.keyboard.press("Enter")
-    assert "not what you predicted" in page.locator(".cl-verdict").inner_text()
-    page.locator("[data-fix=ManyBallots]").focus()
-    page.keyboard.press("Enter")
-    page.keyboard.press("Tab")
-    page.keyboard.press("Enter")
-    assert get_title(page) == "Many ballots" and page.evaluate("document.activeElement.tagName") == "H4"
+    for moves, place in zip(WINS, (3, 1)):
+        play(page, moves, lambda target: target.press("Enter"))
+        expect(get_outcome(page)).to_be_focused()
+        for key in "Tab", "Enter":
+            page.keyboard.press(key)
+        expect(page.get_by_role("heading", name="How would you fix it?")).to_be_focused()
+        for key in ["Tab"] * place + ["Enter"]:
+            page.keyboard.press(key)
+        expect(page.locator(".cl-level")).to_be_focused()
+    expect(page.locator("[aria-current=step]")).to_have_text("3")
 
 
-def test_counterexample_rests_on_its_violation(derive):
-    page = derive()
-    page.locator("[data-guess=stuck]").click()
-    expect(page.locator(".cl-picture")).to_contain_text("Stuck forever")
-    page.get_by_role("button", name="Step through").click()
-    expect(page.get_by_label("Timeline")).to_have_value("0")
-
-
-def test_ending_names_paxos_with_the_reader_s_rules_and_a_run_that_succeeds(derive):
-    page = derive()
-    for right in STEPS[1:]:
-        page.locator("[data-guess=holds]").click()
-        expect(page.get_by_label("Timeline")).to_have_attribute("max", re.compile("^[2-4]$"))  # a few steps
-        assert "Paxos" not in page.locator(".cl-derive-box").inner_text()
-        page.locator(f"[data-fix={right}]").click()
-        page.locator("[data-go]").click()
-    page.locator("[data-guess=stuck]").click()
-    for _ in range(2):  # before and after trying a simplification
-        expect(page.get_by_role("heading", name="You’ve invented Paxos")).to_be_visible()
-        expect(page.locator(".cl-ending li b")).to_have_text([f"{TITLES[name]}." for name in STEPS[1:]])
-        expect(page.locator(".cl-ending li").first).to_contain_text("left everyone stuck")
-        expect(page.locator(".cl-ending .node[data-state=decided]")).to_have_count(3)
+def test_ending_says_that_paxos_is_safe_but_can_stall(derive, axe):
+    page = derive(at=4)
+    play(page, "BC AC CB BC")
+    get_button(page, "I’m convinced").click()
+    ending = page.locator(".cl-ending")
+    for _ in range(2):
+        expect(ending.locator("li b")).to_have_text([f"{draft.title}." for draft in DRAFTS[1:]])
+        expect(ending).to_contain_text(re.compile("It’s safe.*2 ballots per node.*It can still stall"))
         page.locator("[data-fix=AdoptAny]").click()
-        expect(page.locator(".cl-ending")).to_have_count(0)
-        page.locator("[data-fix=AdoptAny]").click()
-
-
-def test_counterexample_keeps_its_buttons_in_a_short_window(site, new_page):
-    page = new_page(width=1366, height=650, reduced_motion="reduce")
-    load_page(page, f"{site}/book/derive_paxos.html")
-    page.locator("[data-guess=stuck]").click()
-    expect(page.get_by_role("button", name="Step through")).to_be_in_viewport(ratio=1)
+        expect(ending).to_be_hidden()
+        get_button(page, "Back").click()
+        page.reload()
+    expect(ending).to_be_visible()
+    assert axe(page) == []
 
 
 def test_destroy_restores_fallback(derive):
@@ -205,12 +233,11 @@ def test_destroy_restores_fallback(derive):
 
 @pytest.mark.parametrize("options", [{}, {"width": 320, "color_scheme": "dark"}], ids=str)
 def test_accessible_and_fits_viewport(derive, axe, options):
-    page = derive(**options)
+    page = derive(at=1, **options)
     assert axe(page) == []
-    page.locator("[data-guess=holds]").click()
-    page.locator("[data-fix=ManyBallots]").click()
-    page.locator("[data-go]").click()
-    page.locator("[data-guess=holds]").click()
+    play(page, "AC BC")
+    get_button(page, "Fix it").click()
+    assert axe(page) == []
     page.locator("[data-fix=AskAnyone]").click()
     page.locator(".cl-fig").wait_for()
     assert axe(page) == []

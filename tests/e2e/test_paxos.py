@@ -1,7 +1,5 @@
 """Browser tests for the widgets in the built Paxos chapter, using Pyodide."""
 
-import re
-
 import pytest
 
 from consensus_book.exercises import CATALOG
@@ -24,15 +22,3 @@ def test_wrong_answer_shows_counterexample(site, new_page):
     stage = explore(exercise)
     stage.get_by_label("Timeline").press("End")
     stage.locator(".cl-chip.violated", has_text="Withdrawal").wait_for()
-
-
-@pytest.mark.slow
-def test_derive_works_with_pyodide(site, new_page):
-    page = new_page(reduced_motion="reduce")
-    page.goto(f"{site}/book/derive_paxos.html")
-    derive = page.locator(".cl-derive")
-    derive.scroll_into_view_if_needed()
-    derive.locator("[data-guess=stuck]").click()
-    derive.get_by_text("Code and search details").click()
-    derive.get_by_role("button", name="Rerun the search").click()
-    derive.get_by_text(re.compile(r"\d configurations in .* the same as recorded")).wait_for()

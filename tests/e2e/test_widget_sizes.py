@@ -4,7 +4,7 @@ from functools import partial
 
 import pytest
 
-from consensus_book.widgets import AdversaryGame, Derive, Exercise, Predict
+from consensus_book.widgets import AdversaryGame, Exercise, Predict
 from consensus_lab import System, explore
 from consensus_lab.protocols import Coordinator, MajorityVote
 from consensus_lab.widgets import GraphView
@@ -22,17 +22,6 @@ def assert_fits(page, selector="#here"):
     page.evaluate("new Promise(done => requestAnimationFrame(() => setTimeout(done)))")
     assert page.locator(selector).bounding_box()["height"] <= page.viewport_size["height"] - HEADER_HEIGHT
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
-
-
-@pytest.mark.slow
-def test_derive(screen):
-    widget = Derive()
-    page = screen(widget)
-    for fix in [*widget.payload["steps"][1:], "HalvesSynod"]:
-        for button in ("[data-guess=holds]", f"[data-fix={fix}]", "[data-go], [data-fix][aria-pressed=true]"):
-            page.locator(button).first.click()
-            # The ending's rules and run share a screen. The optional simplifications may need a scroll.
-            assert_fits(page, ".cl-ending" if page.locator(".cl-ending").count() else "#here")
 
 
 @pytest.mark.slow

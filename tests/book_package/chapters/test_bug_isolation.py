@@ -19,7 +19,7 @@ from tests.protocols.variants import AppliesPastGaps, ForgetsItsLease, LongestLo
 # reference protocol -> variant -> the attributes in which they differ
 DIFFERENCES = {
     paxos.OneBallot: {
-        paxos.HalfIsEnough: {"receive"},
+        paxos.HalfIsEnough: {"receive", "phase_2"},
         paxos.GiveUp: {"start_ballot", "timeout"},
     },
     paxos.ManyBallots: {paxos.VoteAsBefore: {"receive"}},

@@ -1,23 +1,17 @@
-"""Tests for the Derive widget's payload and request handler."""
+"""Tests for the Derive widget's payload."""
 
 import json
 
 import pytest
 
-from consensus_book.chapters.paxos import Paxos, SharedBallots, VoteAsBefore
+from consensus_book.chapters.paxos import ForgetsPromise, ForgetsVote, HalfIsEnough, Paxos, SharedBallots
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, find_draft, find_fixes
-from consensus_book.chapters.paxos.derive_requests import (
-    DRAFTS_BY_NAME,
-    describe_bounds,
-    summarize_search,
-)
-from consensus_book.chapters.paxos.derive_widget import build_draft_details
+from consensus_book.chapters.paxos.derive_widget import build_draft_details, summarize_draft
 from consensus_book.widgets import Derive
-from consensus_lab import Run
+from consensus_lab import Restart, Run
 from consensus_lab.widgets.compression import pack, unpack
-from consensus_lab.widgets.requests.dispatch import handle_request
 
-every_draft = pytest.mark.parametrize("draft", [*DRAFTS, *DETOURS], ids=lambda draft: draft.protocol.__name__)
+DRAFTS_BY_NAME = {draft.protocol.__name__: draft for draft in (*DRAFTS, *DETOURS)}
 
 
 @pytest.fixture(scope="module")
@@ -45,52 +39,56 @@ def test_correct_fix_position_varies(payload):
     drafts = {draft["name"]: draft for draft in payload["drafts"]}
     steps = payload["steps"]
     positions = {drafts[name]["fixes"].index(right) for name, right in zip(steps, steps[1:])}
-    assert len(positions) > 1
+    assert positions == {0, 1, 2}
 
 
 @pytest.mark.ci
-@every_draft
+@pytest.mark.parametrize("draft", DETOURS, ids=lambda draft: draft.protocol.__name__)
 def test_counterexample_replays_and_violates_property(payload, draft):
     details = unpack(payload["packed"])[draft.protocol.__name__]
     expected = build_draft_details(draft)
     assert details == json.loads(json.dumps(expected))
-    if draft.violates:
-        run = Run.from_object(details["scene"]["run"])
-        assert run.system.classes[0] is draft.protocol and draft.violates in run.check(draft.properties)
-        (violated,) = [chip for chip in details["scene"]["properties"] if chip["name"] == draft.violates]
-        assert violated["violated"] == len(run)
-    else:
-        assert draft.protocol is Paxos
-        assert list(Run.from_object(details["scene"]["run"], [Paxos]).decisions.values()) == ["red"] * 3
+    scene = details["counterexample"]["scene"]
+    run = Run.from_object(scene["run"])
+    assert run.system.classes[0] is draft.protocol and draft.violates in run.check(draft.properties)
+    (violated,) = [chip for chip in scene["properties"] if chip["name"] == draft.violates]
+    assert violated["violated"] == len(run)
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("protocol", [ForgetsPromise, ForgetsVote])
+def test_counterexample_rests_on_the_restart_that_causes_it(protocol):
+    draft = find_draft(protocol)
+    figure = build_draft_details(draft)["counterexample"]
+    [[moments]] = figure["moments"]
+    moment = moments[figure["still"]]
+    assert isinstance(draft.counterexample.events[moment["k"] - 1], Restart) and "restarts" in moment["text"]
+
+
+@pytest.mark.ci
+def test_half_is_two_votes_of_four():
+    last = find_draft(HalfIsEnough).counterexample.last
+    assert sorted(node.accepted[1] for node in last) == ["blue", "blue", "red", "red"]
 
 
 @pytest.mark.ci
 def test_only_the_synod_holds(payload):
-    kinds = {draft["name"]: draft["found"]["kind"] for draft in payload["drafts"]}
-    assert {name for name, kind in kinds.items() if kind == "holds"} == {"Paxos"}
-    assert {name for name, kind in kinds.items() if kind == "stuck"} == {"OneBallot", "VoteAsBefore"}
+    verdicts = {draft["name"]: draft["verdict"] for draft in payload["drafts"]}
+    assert {name for name, text in verdicts.items() if text.startswith("No two nodes disagree")} == {"Paxos"}
+    assert {name for name, text in verdicts.items() if "stuck" in text} == {"OneBallot", "VoteAsBefore"}
 
 
 @pytest.mark.ci
-def test_rerun_matches_recorded_result(payload):
-    recorded = {draft["name"]: draft["found"] for draft in payload["drafts"]}
-    for name in ("OneBallot", "ManyBallots"):
-        assert handle_request({"type": "draft", "name": name}) == {"draft": recorded[name]}
-
-
-@pytest.mark.parametrize("name", ["Raft", None, ["Paxos"]])
-def test_rejects_unknown_draft(name):
-    assert "unknown draft" in handle_request({"type": "draft", "name": name})["error"]
-
-
-def test_describes_checked_system():
-    assert describe_bounds(find_draft(Paxos)) == (
+def test_paxos_is_safe_but_can_stall_in_the_system_that_the_ending_describes():
+    draft = find_draft(Paxos)
+    assert draft.graph.complete and set(draft.graph.violations) == {"Termination"}
+    assert summarize_draft(draft)["checked"] == (
         "3 nodes, lossy network, A proposes red, B proposes blue, at most one crash, at most one restart, "
         "unlimited timeouts, 2 ballots per node"
     )
-    assert summarize_search(find_draft(VoteAsBefore))["breaks"] == "Majority possible"
 
 
+@pytest.mark.ci
 def test_first_draft_shows_source_and_others_show_diffs():
     assert all(line[:1] in (" ", "") for line in build_draft_details(DRAFTS[0])["code"].splitlines())
     assert {line[0] for line in build_draft_details(DRAFTS[1])["code"].splitlines()} == {"@", "+", "-", " "}
@@ -115,4 +113,4 @@ def test_static_output_lists_all_drafts(widget):
     assert 'data-widget="derive"' in data["text/html"]
     transcript = data["text/html"].partition("<pre>")[2]
     assert all(f"{draft.title}: " in transcript for draft in (*DRAFTS, *DETOURS))
-    assert transcript.count(f"holds in all {len(DRAFTS[-1].graph):,} configurations") == 2  # draft 4's fix, and draft 5
+    assert transcript.count(f"any of the {len(DRAFTS[-1].graph):,} configurations") == 2  # draft 4's fix, and draft 5

@@ -3,6 +3,7 @@
 import ast
 import inspect
 import re
+from dataclasses import replace
 
 import pytest
 
@@ -33,7 +34,7 @@ from tests.protocols.variants import SharedRounds
 PROPOSALS = {0: "red", 1: "blue"}
 LENGTHS = {  # events in the shortest counterexample
     "OneBallot": 5, "ManyBallots": 6, "AskFirst": 10, "PromiseOnly": 10, "PromiseAndAdopt": 12, "Paxos": None,
-    "HalfIsEnough": 2, "GiveUp": 5, "VoteAsBefore": 3, "AskAnyone": 6, "AskEverybody": 14,
+    "HalfIsEnough": 6, "GiveUp": 5, "VoteAsBefore": 3, "AskAnyone": 6, "AskEverybody": 14,
     "AdoptAny": 13, "ForgetsVote": 12, "ForgetsPromise": 12,
     "AcceptAlways": 10, "SharedBallots": 10, "TwoThenOneSynod": 6, "HalvesSynod": 10,
 }  # fmt: skip
@@ -82,7 +83,8 @@ def test_drafts_form_chain_to_synod():
 def test_each_fix_is_checked_in_a_system_that_breaks_the_draft_before_it(broken):
     for fix in find_fixes(broken.protocol):
         assert all(fix.options.get(fault, 0) >= broken.options.get(fault, 0) for fault in ("crashes", "restarts"))
-        control = Run(fix.system(broken.protocol), broken.counterexample.events)
+        same_size = broken if fix.n == broken.n else replace(broken, n=fix.n)
+        control = Run(fix.system(broken.protocol), same_size.counterexample.events)
         assert broken.violates in control.check(broken.properties), fix.title
         assert max(node.ballot[0] for c in control.configurations for node in c if node.ballot) <= (fix.rounds or 9)
 

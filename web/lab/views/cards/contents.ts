@@ -25,7 +25,7 @@ export interface Row {
   name: string;
   top: number;
   height: number;
-  /** Whether to mark it as durable, which matters only in a run with a crash. */
+  /** Whether to mark it as durable, which matters only with a crash or a restart to come. */
   isOnDisk: boolean;
 }
 
@@ -115,11 +115,12 @@ export function measureCard(
 
   const headerLines = Math.max(...states.map(countHeaderLines));
   let top = HEADER_HEIGHT + (headerLines - 1) * LINE_HEIGHT;
+  const showsDisk = run.hasCrashes || !!(context.isGame && run.budgets?.restart);
   const rows: Row[] = [];
   for (const name of listFields(context, node)) {
     const lines = Math.max(...states.map((state) => countRowLines(state, name)));
     const height = lines * LINE_HEIGHT + 1;
-    const isOnDisk = run.hasCrashes && run.durable[node].includes(name);
+    const isOnDisk = showsDisk && run.durable[node].includes(name);
     rows.push({ name, top, height, isOnDisk });
     top += height + 1;
   }

@@ -23,6 +23,8 @@ from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Pr
 class HalfIsEnough:
     """Half of the nodes, rounded down, is enough."""
 
+    phase_2 = at_least(2, 4)  # for its figure, which has four nodes
+
 
 @edit(
     OneBallot,

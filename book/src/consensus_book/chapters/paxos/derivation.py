@@ -71,6 +71,9 @@ class Draft:
         The properties to check.
     key_lines : tuple of str
         The first words of each statement that `excerpt` shows, such as ``"case Accept"``.
+    moments : tuple of tuple
+        For a wrong turn, the arguments of each `Moment` of its counterexample. The last but one is the
+        cause, on which the figure rests, so its caption must make sense alone.
     """
 
     protocol: type
@@ -83,6 +86,7 @@ class Draft:
     n: int = 3
     properties: tuple[Property, ...] = CONSENSUS
     key_lines: tuple[str, ...] = ()
+    moments: tuple[tuple, ...] = ()
 
     def system(self, protocol: type[Node] | None = None) -> System:
         """Build the system that this draft is checked in."""
@@ -164,16 +168,16 @@ DRAFTS = (
     Draft(
         drafts.ManyBallots,
         "Many ballots",
-        "If a ballot doesn't reach a decision, start another.",
+        "Rank the ballots, and let a node vote again in a higher one.",
         predecessor=drafts.OneBallot,
         violates="Agreement",
         options=CRASH,
-        key_lines=("def timeout", "case Accept"),
+        key_lines=("case Accept",),
     ),
     Draft(
         drafts.AskFirst,
         "Ask first",
-        "Before starting a ballot, ask a majority how they voted, and adopt the latest vote.",
+        "Ask a majority how they voted, and take the color of the highest ballot.",
         predecessor=drafts.ManyBallots,
         violates="Agreement",
         options=CRASH,
@@ -182,7 +186,7 @@ DRAFTS = (
     Draft(
         drafts.PromiseAndAdopt,
         "Promise as well",
-        "Each answer also promises to ignore earlier ballots.",
+        "Each answer also promises to ignore lower ballots.",
         predecessor=drafts.AskFirst,
         violates="Agreement",
         options=RESTART,
@@ -205,18 +209,30 @@ DETOURS = (
     Draft(
         bugs.HalfIsEnough,
         "Half is enough",
-        "Half of the nodes choose a value, so that a tie has a winner.",
+        "Let half of the votes choose a color, so that a tie has a winner.",
         predecessor=drafts.OneBallot,
         violates="Agreement",
         options=CRASH,
+        n=4,
+        moments=(
+            ("start", "To have a half, take four nodes. A votes for red, and B for blue.", ["A", "B"]),
+            ("A decides", "C votes for red. That’s two votes of four, so A decides red."),
+            ("B -> D Accept", "With four nodes, red and blue can each get half of the votes."),
+            ("end", "B counts its two votes, and decides blue."),
+        ),
     ),
     Draft(
         bugs.GiveUp,
         "Wait, then decide",
-        "A proposer that has waited long enough declares its value the winner.",
+        "A node that has waited long enough declares its color the winner.",
         predecessor=drafts.OneBallot,
         violates="Agreement",
         options=CRASH | {"timeouts": 1},
+        moments=(
+            ("start", "A asks for votes for red, but its messages are slow."),
+            ("A decides", "A tires of waiting and decides red, but B and C are still free to choose blue."),
+            ("end", "B and C vote for blue, so B decides blue."),
+        ),
     ),
     Draft(
         bugs.VoteAsBefore,
@@ -226,14 +242,28 @@ DETOURS = (
         violates="Majority possible",
         options=CRASH | {"timeouts": 1},
         properties=(*CONSENSUS, MajorityPossible()),
+        moments=(
+            ("A proposes", "A votes for red.", ["A"]),
+            (
+                "B proposes",
+                "A is tied to red for good, and B to blue. As in draft 1, everything depends on C.",
+                ["A", "B"],
+            ),
+            ("end", "C crashes, and no later ballot can get two votes."),
+        ),
     ),
     Draft(
         bugs.AskAnyone,
         "Ask anyone",
-        "One answer is enough to know how the others have voted.",
+        "Ask how the nodes voted, and go by the first answer.",
         predecessor=drafts.ManyBallots,
         violates="Agreement",
         options=CRASH,
+        moments=(
+            ("A proposes", "A’s own answer is enough, so it votes for red.", ["A"]),
+            ("B proposes", "B’s first answer is its own, so it misses A’s vote and goes ahead with blue.", ["B"]),
+            ("end", "A votes for blue in 1B and C for red in 1A, so both are chosen."),
+        ),
     ),
     Draft(
         bugs.AskEverybody,
@@ -242,15 +272,29 @@ DETOURS = (
         predecessor=drafts.AskFirst,
         violates="Agreement",
         options=CRASH,
+        moments=(
+            ("A -> B LastVote", "A and B tell each other that they haven’t voted."),
+            ("A decides", "C says the same to A. Then A and B vote for red, and A decides it."),
+            ("C -> B LastVote", "All three answers say “no vote,” so B goes ahead with blue. But two have gone stale."),
+            ("end", "A votes again in the higher ballot, and B decides blue."),
+        ),
     ),
     Draft(
         drafts.PromiseOnly,
         "Promise instead",
-        "Stop adopting votes, and promise to ignore earlier ballots.",
+        "Stop adopting votes, and promise to ignore lower ballots.",
         predecessor=drafts.AskFirst,
         violates="Agreement",
         options=CRASH | {"timeouts": None},
         rounds=1,
+        moments=(
+            ("C -> A Promise", "C promises 1A, and A votes for red."),
+            (
+                "A -> B Promise",
+                "B hears of A’s vote for red, but goes ahead with blue. A promise can’t undo that vote.",
+            ),
+            ("end", "A votes for blue in 1B and C for red in 1A, so both are chosen."),
+        ),
     ),
     Draft(
         bugs.ForgetsVote,
@@ -260,6 +304,14 @@ DETOURS = (
         violates="Agreement",
         options=RESTART,
         rounds=1,
+        moments=(
+            ("A decides", "A and C vote for red, and A decides it."),
+            (
+                "A restarts",
+                "After announcing red, A restarts and forgets its vote. If B asks only A, it will miss red.",
+            ),
+            ("end", "B asks A, hears of no votes, and gets blue chosen too."),
+        ),
     ),
     Draft(
         bugs.ForgetsPromise,
@@ -269,15 +321,27 @@ DETOURS = (
         violates="Agreement",
         options=RESTART,
         rounds=1,
+        moments=(
+            ("C -> A Promise", "A votes for red in 1A, but its requests are slow."),
+            ("B decides", "Meanwhile, B gets blue chosen in 1B."),
+            ("B restarts", "B restarts and forgets its promise to 1B, so nothing stops it from voting in 1A."),
+            ("end", "A’s old request arrives. B votes for red, which is chosen too."),
+        ),
     ),
     Draft(
         bugs.AdoptAny,
         "Adopt any vote",
-        "It needn't be the latest.",
+        "It needn't be from the highest ballot.",
         predecessor=drafts.Paxos,
         violates="Agreement",
         options={"timeouts": None},
         rounds=2,
+        moments=(
+            ("C -> A Promise", "A votes for red in 1A."),
+            ("C -> B Promise", "A starts over with 2A, while B votes for blue in 1B."),
+            ("B -> A Promise", "A hears of red in 1A and blue in 1B. It adopts red, although 1B can still succeed."),
+            ("end", "B votes for red in 2A and C for blue in 1B, so both are chosen."),
+        ),
     ),
     Draft(
         bugs.AcceptAlways,
@@ -287,33 +351,54 @@ DETOURS = (
         violates="Agreement",
         options={"timeouts": None},
         rounds=1,
+        moments=(
+            ("B decides", "A and B promise 1B, and choose blue."),
+            ("A -> B Accept", "A and B have promised 1B, but both vote for red in the lower ballot 1A."),
+            ("end", "A decides red, but B has decided blue."),
+        ),
     ),
     Draft(
         bugs.SharedBallots,
         "Share ballots",
-        "Leave out the node ID, and promise the same ballot twice. Each is safe by itself.",
+        "Leave out the node ID, so that 1A and 1B are both 1, and let a node promise the same ballot twice.",
         predecessor=drafts.Paxos,
         violates="Agreement",
         options=ASYNC,
         rounds=2,
+        moments=(
+            ("A -> B Prepare", "A and B both start ballot 1, and promise it to each other."),
+            ("A -> B Promise", "A and B each have a majority’s promises for ballot 1, so one ballot has two colors."),
+            ("end", "Each accepts the other’s request. A decides red, and B blue."),
+        ),
     ),
     Draft(
         bugs.TwoThenOneSynod,
-        "Shrink phase 2",
-        "One vote is enough.",
+        "One vote is enough",
+        "Ask a majority first, but then let a single vote choose.",
         predecessor=drafts.Paxos,
         violates="Agreement",
         options=ASYNC,
         rounds=2,
+        moments=(
+            ("A decides", "A’s own vote is enough, so it decides red."),
+            ("B -> C Prepare", "Only A voted for red, so B can ask a majority, itself and C, and never hear of it."),
+            ("end", "B votes for blue, and decides it."),
+        ),
     ),
     Draft(
         bugs.HalvesSynod,
         "Settle for half",
-        "Two of four are a quorum.",
+        "With four nodes, let two count as a majority.",
         predecessor=drafts.Paxos,
         violates="Agreement",
         options=ASYNC,
         rounds=1,
         n=4,
+        moments=(
+            ("C -> A Promise", "C promises 1A, and A votes for red."),
+            ("B decides", "C promises 1B. Then B and A choose blue."),
+            ("A -> D Accept", "A’s earlier vote and D’s choose red. B had asked only the other half: itself and C."),
+            ("end", "A decides red, but B has decided blue."),
+        ),
     ),
 )

@@ -1,96 +1,80 @@
-"""The JSON that describes each draft to the widget `Derive`, and the request that checks a draft again.
+"""Judge the positions of `derive_game`, and answer the board's requests. ``web/book/requests.md`` lists them."""
 
-``web/book/derive/payload.ts`` declares the same types. The widget's payload has every result, so the page needs Python
-only when the reader presses "Rerun the search".
-"""
+from math import inf
 
-from dataclasses import replace
-from typing import Literal, TypedDict
-
-from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, Draft, find_fixes
-from consensus_book.grading.exercise import Case
-from consensus_lab import ProtocolError
+from consensus_book.chapters.paxos import derive_game as game
+from consensus_book.chapters.paxos.derive_captions import describe_move, explain_failure, explain_win
+from consensus_book.games.positions import Demo, Ending, Hint, Judgment, Position, build_position, record_demo
+from consensus_lab import Deliver, ProtocolError, Run
 from consensus_lab.model.values.text import format_count
+from consensus_lab.viz.scene.enabled_events import event_to_request
 from consensus_lab.widgets.requests.dispatch import Context, Request, handler
-
-DRAFTS_BY_NAME = {draft.protocol.__name__: draft for draft in (*DRAFTS, *DETOURS)}
-SAFETY = ("Agreement", "Validity")
+from consensus_lab.widgets.requests.parsing import read_event, read_prefix
 
 
-class SearchResult(TypedDict):
-    """The result of model checking a draft."""
-
-    kind: Literal["holds", "disagrees", "stuck"]
-    configurations: int
-    holds: list[str]  # only safety properties, because a search with bounded ballots can't establish liveness
-    breaks: str | None  # the property that is violated
-    events: int  # in the shortest counterexample
-    why: str
+@handler("attack")
+def handle_attack(request: Request, context: Context) -> Position:
+    """Make one of the reader's moves."""
+    run = _read_attack(request, context)
+    return build_position(game.play(run, read_event(request.get("event"), run)), judge)
 
 
-class DraftSummary(TypedDict):
-    """What the widget says about a draft."""
-
-    name: str  # of its class
-    title: str
-    idea: str
-    checked: str  # the system, in words
-    found: SearchResult
-    fixes: list[str]  # the names of the drafts that try to fix it
+@handler("attack_replay")
+def handle_attack_replay(request: Request, context: Context) -> Demo:
+    """Finish one of the reader's attacks, if it hasn't won yet, and repeat it against the named draft."""
+    protocol = _find_protocol(request.get("draft"))
+    attack = game.solve(_read_attack(request, context))
+    return build_replay(game.replay(attack, protocol))
 
 
-class DraftReply(TypedDict):
-    """The reply to a "draft" request."""
-
-    draft: SearchResult
-
-
-def summarize_search(draft: Draft) -> SearchResult:
-    """Summarize the result of model checking a draft."""
-    graph = draft.graph
-    result: SearchResult = {
-        "kind": "holds",
-        "configurations": len(graph),
-        "holds": [name for name in SAFETY if name in graph.results and graph.results[name]],
-        "breaks": draft.violates,
-        "events": 0,
-        "why": "",
-    }
-    if draft.violates:
-        run = draft.counterexample
-        assert run is not None
-        result["kind"] = "disagrees" if draft.violates == "Agreement" else "stuck"
-        result["events"] = len(run)
-        result["why"] = run.check(draft.properties)[draft.violates].reason
-    return result
+def _read_attack(request: Request, context: Context) -> Run:
+    """Return the request's run in its level's own system, whose positions the search remembers."""
+    run = read_prefix(request, context)
+    protocol = _find_protocol(game.get_protocol(run).__name__)
+    return Run(game.build_opening(protocol).system, run.events)
 
 
-def summarize_draft(draft: Draft) -> DraftSummary:
-    """Return a draft's description, check result and candidate fixes."""
-    fixes = sorted(find_fixes(draft.protocol), key=lambda fix: fix.title)  # so that the order gives nothing away
-    return {
-        "name": draft.protocol.__name__,
-        "title": draft.title,
-        "idea": draft.idea,
-        "checked": describe_bounds(draft),
-        "found": summarize_search(draft),
-        "fixes": [fix.protocol.__name__ for fix in fixes],
-    }
+def _find_protocol(name: object) -> type:
+    protocols = {protocol.__name__: protocol for protocol in game.OPTIONS}
+    if not isinstance(name, str) or name not in protocols:
+        raise ProtocolError(f"unknown draft {name!r}; use one of {', '.join(protocols)}")
+    return protocols[name]
 
 
-def describe_bounds(draft: Draft) -> str:
-    """Describe the system in which a draft is checked."""
-    system = str(Case(n=draft.n, **draft.options))
-    if not draft.rounds:
-        return system
-    return f"{system}, {format_count(draft.rounds, 'ballot')} per node"
+def judge(run: Run) -> Judgment:
+    """Say whether the game is over, and give a hint. A lost position stays open, so that the reader can see why."""
+    moves = game.list_moves(run.last)
+    judgment = Judgment(outlook=[], score=[], moves=moves, remark=describe_move(run))
+    remaining = game.count_moves_to_win(run)
+    if remaining == 0:
+        return judgment._replace(ending=Ending(title="You broke it", text=explain_win(run), value=None, isWin=True))
+    if not any(isinstance(move, Deliver) for move in moves):
+        return judgment._replace(ending=Ending(title="It held", text=explain_failure(run), value=None))
+    if remaining < inf:
+        best = game.find_best_move(run)
+        target = "the highlighted message" if isinstance(best, Deliver) else run.system.names[best.node]
+        text = f"Click {target}. You can win in {format_count(int(remaining), 'move')}."
+        return judgment._replace(hint=Hint(move=event_to_request(run, best), text=text))
+    for count, earlier in enumerate(reversed(_list_earlier_positions(run)), 1):
+        if game.count_moves_to_win(earlier) < inf:
+            hint = Hint(move=None, text=f"Undo {format_count(count, 'move')}, and you can still win.")
+            return judgment._replace(score=["No win from here"], hint=hint)
+    # This level can't be won at all, which only a reader who asks is told.
+    return judgment._replace(hint=Hint(move=None, text="No move wins. Deliver the rest, and see what stops you."))
 
 
-@handler("draft")
-def handle_draft(request: Request, _context: Context) -> DraftReply:
-    """Check the named draft again."""
-    name = request.get("name")
-    if not isinstance(name, str) or name not in DRAFTS_BY_NAME:
-        raise ProtocolError(f"unknown draft {name!r}; use one of {', '.join(DRAFTS_BY_NAME)}")
-    unchecked = replace(DRAFTS_BY_NAME[name])  # a copy, which has no cached result
-    return {"draft": summarize_search(unchecked)}
+def _list_earlier_positions(run: Run) -> list[Run]:
+    return [run.rewind(step) for step, event in enumerate(run.events) if game.is_move(event)]
+
+
+def build_replay(run: Run) -> Demo:
+    """Return an attack that plays by itself. It ends where it wins or is defeated."""
+    judgment = judge(run)
+    if game.count_moves_to_win(run):
+        judgment = judgment._replace(
+            ending=Ending(title="The old attack fails now", text=explain_failure(run), value=None)
+        )
+    judged = [(earlier, judge(earlier)) for earlier in _list_earlier_positions(run)]
+    judged.append((run, judgment))
+    # "No win from here" would give the outcome away.
+    return record_demo(run, [(prefix, judgment._replace(score=[])) for prefix, judgment in judged])

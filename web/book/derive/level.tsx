@@ -1,0 +1,138 @@
+/*
+ * One level: a draft's rule and the goal, the board, and a caption for the last move. When the game
+ * ends, its outcome covers the rule, so that the board and the last caption stay where they are.
+ */
+
+import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { useAnimation } from "#lab/player/player.ts";
+import { Button } from "#lab/ui/controls.tsx";
+import { findFocused, NO_SCROLL, SUPPRESS_SHORTCUTS, useSize } from "#lab/ui/hooks.ts";
+import { Icon } from "#lab/ui/icons.tsx";
+import { Notice } from "#lab/ui/notice.tsx";
+import { type Ask, useTasks } from "#lab/ui/tasks.ts";
+import { Board } from "../games/board.tsx";
+import { Actions, handleGameKey } from "../games/game.tsx";
+import { GameModel, locate, type Place } from "../games/model.ts";
+import type { Demo } from "../games/payload.ts";
+import type { DraftLevel } from "./payload.ts";
+import type { Derivation } from "./progress.ts";
+
+const BOARD_HEIGHT = { normal: 335, cramped: 430, picking: 290 }; // pixels
+const CRAMPED_WIDTH = 354; // Below this, two messages don't fit side by side.
+const SETTINGS = { request: "attack", restSeconds: 2 }; // long enough to read a caption
+
+export function Level(props: Derivation & { level: DraftLevel }) {
+  const { level, draft, at, next, attacks, isPicking } = props;
+  const tasks = useTasks();
+  const game = useMemo(() => new GameModel(tasks, level, SETTINGS), []);
+  const { ref, width } = useSize();
+  const height = width < CRAMPED_WIDTH ? BOARD_HEIGHT.cramped : BOARD_HEIGHT.normal;
+  const outcome = useRef<HTMLDivElement>(null);
+  useAnimation(ref, game.player);
+  const position = game.position.value;
+  const { score, remark, ending } = position.status;
+  const hint = game.hint.value;
+  const isShown = position.scene === level.demo.scene; // by “Show me”
+  const attack = attacks[level.name] ?? (level.replays && attacks[level.replays]);
+  const canReplay =
+    (attack || level.example) && position === game.path[0] && !hint && !game.player.playing.value;
+
+  useLayoutEffect(() => {
+    if (ending?.isWin && !isShown) props.saveAttack(locate(position));
+    if (ending && findFocused(ref.current)) outcome.current!.focus(NO_SCROLL);
+  }, [ending]);
+
+  const askForReplay = (ask: Ask, place: Place) =>
+    ask<Demo>({ ...place, type: "attack_replay", draft: level.name });
+  function replay() {
+    ref.current!.focus(NO_SCROLL); // The button is about to vanish, along with its focus.
+    if (!attack) return game.playDemo(level.example!);
+    tasks.run("replay", "replay your attack", async (ask) =>
+      game.playDemo(await askForReplay(ask, attack)),
+    );
+  }
+  /** Finish the reader's attack if it can still win and Python answers. Otherwise play the recording. */
+  function showWin() {
+    if (position === game.path[0] || !position.status.hint?.move) return game.playDemo();
+    tasks.run("finish", "finish your attack", async (ask) => {
+      const demo = await askForReplay(ask, locate(position)).catch(() => null);
+      if (!tasks.isPending("finish")) return; // The reader has started over.
+      if (demo) game.playDemo(demo, position.status.at);
+      else game.playDemo();
+    });
+  }
+  function renderButtons() {
+    if (ending?.isWin) return <Button text="Fix it" class="cl-accented" onClick={props.pick} />;
+    return (
+      <>
+        <Button
+          text={position.scene === level.example?.scene ? "My turn" : "Try again"}
+          class="cl-accented"
+          onClick={() => props.goTo(at)}
+        />
+        {!next && <Button text="I’m convinced" onClick={props.pick} />}
+      </>
+    );
+  }
+
+  return (
+    <div
+      ref={ref}
+      class="cl-game cl-level"
+      role="group"
+      aria-label={`Draft ${at + 1}: ${draft.title}`}
+      data-part="level"
+      data-opening={position === game.path[0]}
+      tabindex={-1}
+      onKeyDown={(event) => isPicking || handleGameKey(event, game)}
+      {...SUPPRESS_SHORTCUTS}
+    >
+      <div class="cl-briefing">
+        <div class="cl-rule" hidden={isPicking}>
+          <p>
+            {at > 0 && (
+              <b>
+                <Icon name="check" />
+                {`Right: ${draft.title}. `}
+              </b>
+            )}
+            {level.rule}
+          </p>
+          <p class="cl-goal">Goal: {level.goal}</p>
+        </div>
+        <div ref={outcome} class="cl-result" data-win={ending?.isWin} role="status" tabindex={-1}>
+          {ending && (
+            <>
+              <p>
+                <b>{ending.isWin && isShown ? "That breaks it" : ending.title}</b> {ending.text}
+                {!ending.isWin && " Is there another way?"}
+              </p>
+              {!isPicking && <div>{renderButtons()}</div>}
+            </>
+          )}
+        </div>
+      </div>
+      <Board
+        game={game}
+        height={isPicking ? BOARD_HEIGHT.picking : height}
+        // Idle timers and the verdict on Termination aren't part of this game.
+        display={{ roles: level.roles, hidden: level.hidden, isDetailed: false, show: [] }}
+      />
+      <div class="cl-last-move" hidden={isPicking}>
+        <p aria-live="polite">{hint ? `Hint: ${hint.text}` : remark}</p>
+        {canReplay && (
+          <Button
+            text={attack ? "Replay my attack" : "See the fix work"}
+            class="cl-accented"
+            onClick={replay}
+          />
+        )}
+        <Notice tasks={tasks} canCancel={false} />
+      </div>
+      <footer hidden={isPicking}>
+        <b role="status">{score}</b>
+        <Actions game={game} onShow={showWin} />
+      </footer>
+    </div>
+  );
+}
