@@ -142,9 +142,13 @@ function fitColumns({ run, ruler }: Context, space: number) {
 function divideHeight({ maxHeight }: Context, cards: Size[], isDocked: boolean) {
   const taken = cards.reduce((sum, { height }) => sum + height, LABEL_HEIGHT + BOTTOM_MARGIN);
   const spare = maxHeight - taken - HEADING_HEIGHT - ROW_GAP.min * (cards.length - 1);
-  // If two tables share a phone's screen, they do without the key and the room for more pills.
-  if (spare < 0)
-    return { top: HEADING_HEIGHT / 2, gap: ROW_GAP.cramped, dockHeight: 0, hasKey: false };
+  const minDockHeight = isDocked ? MAX_DOCK_HEIGHT / 2 : 0;
+  // If two tables share a phone's screen, they give up the key to make room for one pill.
+  if (spare < minDockHeight) {
+    const top = HEADING_HEIGHT / 2;
+    const room = maxHeight - taken - top - ROW_GAP.cramped * (cards.length - 1);
+    return { top, gap: ROW_GAP.cramped, dockHeight: clamp(room, 0, minDockHeight), hasKey: false };
+  }
 
   const dockHeight = isDocked ? Math.min(spare, MAX_DOCK_HEIGHT) : 0;
   const maxGap = cards.length > 3 ? ROW_GAP.maxForMany : ROW_GAP.maxForFew;
