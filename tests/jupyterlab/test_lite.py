@@ -161,6 +161,8 @@ def test_progress_bars_need_no_threads(lite):
 @pytest.mark.slow
 @pytest.mark.parametrize("chapter", CHAPTERS)
 def test_every_cell_runs(lite, chapter):
-    *_, experiment = (cell for cell in assert_every_cell_runs(lite, chapter) if "\nExperiment(" in cell["source"])
-    assert "<tr aria-current" in experiment["outputs"][0]["data"]["text/html"]  # The numbers replace the plot.
+    _animation, *plots = (cell for cell in assert_every_cell_runs(lite, chapter) if "\nExperiment(" in cell["source"])
+    assert bool(plots) == (chapter != "flp")
+    for plot in plots:
+        assert "<tr aria-current" in plot["outputs"][0]["data"]["text/html"]  # The numbers replace the plot.
     move_every_slider(lite)
