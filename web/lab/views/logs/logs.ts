@@ -139,10 +139,10 @@ function fitColumns({ run, ruler }: Context, space: number) {
 }
 
 /** Share the height that the cards leave among the heading, the dock and the gaps between rows. */
-function divideHeight({ maxHeight }: Context, cards: Size[], isDocked: boolean) {
+function divideHeight({ width, maxHeight }: Context, cards: Size[], isDocked: boolean) {
   const taken = cards.reduce((sum, { height }) => sum + height, LABEL_HEIGHT + BOTTOM_MARGIN);
   const spare = maxHeight - taken - HEADING_HEIGHT - ROW_GAP.min * (cards.length - 1);
-  const minDockHeight = isDocked ? MAX_DOCK_HEIGHT / 2 : 0;
+  const minDockHeight = isDocked && width < WIDE_WIDTH ? MAX_DOCK_HEIGHT / 2 : 0;
   // If two tables share a phone's screen, they give up the key to make room for one pill.
   if (spare < minDockHeight) {
     const top = HEADING_HEIGHT / 2;
