@@ -60,7 +60,7 @@ def test_majority_is_marked_once_it_forms_and_labeled_while_it_is_news(show):
     seek(page, 0)
     expect(members).to_have_count(0)
     seek(page, 1)
-    expect(label).to_have_text("red is chosen: 2 of 3")
+    expect(label).to_have_text("A learns red: 2 of 3")
     expect(page.locator(".majority[data-nodes]")).to_have_attribute("data-nodes", "0 2")
     seek(page, 2)
     expect(label).to_have_count(0)

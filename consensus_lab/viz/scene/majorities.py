@@ -6,6 +6,7 @@ A majority is a fact about several nodes at once, and it can hold before any nod
 - A value is *chosen* once a quorum has accepted it in one ballot; see `ballot_table`.
 - A candidate *wins* an election with the votes that it has counted.
 - An entry is *committed* when the first server says so. Its majority is the servers that have it at that moment.
+  In a Paxos log, the entry was chosen earlier, so the label says that the server *learns* it.
 
 The first two are reported again, with one more node, at each further vote. The last two are reported once, when a node
 claims them. Their size isn't checked, so in a buggy protocol they can be less than a majority.
@@ -107,9 +108,9 @@ def _iter_commits(view_model: RunViewModel, changes: Iterable[Change]) -> Iterat
         for server, other in entries[index].items():
             if other and other.stamp == stamp and other.command == entry.command:
                 holders.add(server)
-        verb = "committed" if entry.stamp else "chosen"
         command = f"“{entry.command}”" if " " in entry.command else entry.command
-        text = f"{command} is {verb}: {_format_share(view_model, step, node, holders)}"
+        claim = f"{command} is committed" if entry.stamp else f"{view_model.names[node]} learns {command}"
+        text = f"{claim}: {_format_share(view_model, step, node, holders)}"
         yield {"step": step, "nodes": sorted(holders), "text": text, "index": index}
 
 
