@@ -127,6 +127,7 @@ def test_timeline_has_a_bar_for_each_ballot(open_experiments):
 def test_every_setting_is_legible(name, width, open_experiments):
     (experiment,) = open_experiments(name, ".cl-trial")
     experiment.page.set_viewport_size({"width": width, "height": VIEWPORT_HEIGHT})
+    experiment.page.emulate_media(reduced_motion="reduce")  # Otherwise, the list of steps is measured as it scrolls.
     figure = experiment.locator(".cl-fig")
     sliders = experiment.locator(".cl-sliders input").all()
     defects = []
