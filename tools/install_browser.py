@@ -7,19 +7,14 @@ an error here: pytest reports what it had to skip, and fails if ``CI=true``.
 
 import os
 import shutil
-import subprocess
 import sys
 
 from playwright.sync_api import sync_playwright
 
 from consensus_lab.widgets.figure.export import find_chromium
+from tools.bootstrap import quote_output, run
 
 APT_INSTALL = ["apt-get", "-qq", "-y", "install", "--no-install-recommends", "fonts-dejavu-core"]
-
-
-def succeeds(command):
-    environment = os.environ | {"DEBIAN_FRONTEND": "noninteractive"}
-    return subprocess.run(command, env=environment, stdin=subprocess.DEVNULL, capture_output=True).returncode == 0
 
 
 def list_installers():
@@ -37,7 +32,8 @@ def install_browser(playwright):
         if find_chromium(playwright):
             return
         print(f"{description}...", end=" ", flush=True)
-        print("done" if succeeds(command) else f"failed; to see why, run: {' '.join(command)}")
+        result = run(command, env=os.environ | {"DEBIAN_FRONTEND": "noninteractive"})
+        print(f"failed. {quote_output(result)}" if result.returncode else "done")
 
 
 if __name__ == "__main__":

@@ -18,7 +18,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
         with:
-          python-version: "3.13"
+          python-version: "3.15"
       - run: make setup
       - run: .venv/bin/pytest -n 4 --timeout=0 -m '' tests/checker/exhaustive/test_reference.py tests/checker/exhaustive/test_reduction_differential.py tests/checker/exhaustive/test_explore.py tests/checker/verdict/test_against_naive_search.py
         env:
@@ -39,7 +39,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
         with:
-          python-version: "3.13"
+          python-version: "3.15"
       - run: make soak
 
   newest-jupyter:
@@ -51,7 +51,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
         with:
-          python-version: "3.13"
+          python-version: "3.15"
       - run: make browser html
       # Don't use make after this step, because it can reinstall the pinned versions.
       - run: .venv/bin/pip install --upgrade jupyterlab ipywidgets jupyterlab-widgets anywidget

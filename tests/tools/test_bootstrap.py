@@ -46,10 +46,26 @@ def test_uv_uses_the_index_of_pip_which_takes_over_if_it_fails(status, fallback,
     assert (tmp_path / "log").read_text().splitlines() == ["pip config", "uv pip mirror", *fallback]
 
 
-def test_unreachable_pypi_is_explained(write_program):
-    write_program("pip", "echo Traceback >&2; exit 1")
-    with pytest.raises(SystemExit, match=r"^Could not install a package. This needs PyPI.*\n.*pip install package$"):
+def test_failure_shows_the_end_of_each_installers_output(write_program, capsys):
+    write_program("uv", "echo No solution found >&2; exit 1")
+    write_program("pip", "echo Collecting; seq 100; echo No compiler >&2; exit 1")
+    with pytest.raises(SystemExit, match=r"(?s)^Could not install a package.*pip install package$") as failure:
         bootstrap.install("a package", "package")
+    assert "No solution found" in capsys.readouterr().out
+    assert "    100\n    No compiler\n" in str(failure.value)
+    assert "Collecting" not in str(failure.value)
+
+
+@pytest.mark.weekly
+@pytest.mark.parametrize("version", ["3.11", "3.15"])
+@pytest.mark.parametrize("name", ["requirements.txt", "tools/requirements/requirements-dev.txt"])
+def test_every_requirement_has_a_wheel(name, version):
+    """Set-up needs no compiler. This asks the package index, but installs nothing, so it runs on any Python."""
+    pins = [line for line in (ROOT / name).read_text(encoding="utf-8").splitlines() if "==" in line]
+    options = [f"--python-version={version}", "--only-binary=:all:", "--no-deps", "--no-config", "--quiet"]
+    command = [sys.executable, "-m", "uv", "pip", "compile", *options, "-"]
+    result = subprocess.run(command, input="\n".join(pins), capture_output=True, text=True)
+    assert pins and result.returncode == 0, result.stderr
 
 
 @pytest.mark.ci
@@ -62,7 +78,8 @@ def test_unreachable_npm_registry_is_explained(tmp_path):
         environment = os.environ | {f"npm_config_{name}": str(value) for name, value in settings.items()}
         command = [sys.executable, "-m", "tools.build_scripts"]
         result = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True)
-    assert result.returncode and "This needs the npm registry" in result.stderr and "Traceback" not in result.stderr
+    assert result.returncode and "needs the npm registry" in result.stderr and "Traceback" not in result.stderr
+    assert "ECONNREFUSED" in result.stderr
 
 
 def test_old_python_is_rejected_before_anything_is_created(tmp_path):
