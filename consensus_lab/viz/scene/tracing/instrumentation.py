@@ -71,7 +71,7 @@ def instrument(function: FunctionType) -> Instrumented | None:
         return None
     namespace = function.__globals__
     # The code comes from a notebook cell, from an imported module, or else from a script or the page's editor. Only the
-    # first two are renumbered from line 1; see `build_listing`.
+    # first two are renumbered from line 1; see `Listing`.
     is_cell = "__file__" not in namespace and namespace.get("__name__") in ("__main__", COLLECTED_MODULE)
     is_imported = "__file__" in namespace and namespace.get("__name__") != "__main__"
     source = "".join(linecache.getlines(code.co_filename, namespace))

@@ -11,13 +11,14 @@ from consensus_lab.user_code import LINE_END
 
 
 class Listing(NamedTuple):
-    """The source of a class or a top-level function, as (line number, text) rows.
+    """The source of a class or a top-level function, as (line in the file, text) rows.
 
-    Line n of the file has the number n - `offset`.
+    With `renumber`, a scene numbers the rows from 1. The numbers then depend neither on the docstrings nor on whether
+    the class is in a cell or a module. Scripts and the page's editor keep their own numbers, which the reader can see.
     """
 
     rows: tuple[tuple[int, str], ...]
-    offset: int
+    renumber: bool
 
 
 class Definition(NamedTuple):
@@ -48,22 +49,17 @@ def index_functions(source: str) -> dict[tuple[str, int], Definition]:
 
 @lru_cache(maxsize=256)
 def build_listing(source: str, block: ast.stmt, renumber: bool) -> Listing:
-    """Return the listing of a class or function.
-
-    With `renumber` it starts at line 1, so that a class has the same numbers in a notebook cell and in a module.
-    Scripts and the page's editor keep their own numbers, which the reader can see.
-    """
+    """Return the listing of a class or function."""
     lines = LINE_END.split(source)
     numbers = _list_lines(block)
     hidden = _find_docstring_lines(block, lines)
     indent = lines[block.lineno - 1][: block.col_offset]
-    offset = numbers.start - 1 if renumber else 0
     rows = []
     for number in numbers:
         if number not in hidden:
             text = lines[number - 1].removeprefix(indent).expandtabs(4).rstrip()
-            rows.append((number - offset, text))
-    return Listing(tuple(rows), offset)
+            rows.append((number, text))
+    return Listing(tuple(rows), renumber)
 
 
 def _find_docstring_lines(block: ast.stmt, lines: list[str]) -> set[int]:

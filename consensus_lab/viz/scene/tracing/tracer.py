@@ -62,9 +62,9 @@ class RunTracer:
             if self.code:
                 self.code.append(CodeRow(None, ""))
             rows = self._rows[listing] = {}
-            for number, text in listing.rows:
-                rows[number + listing.offset] = len(self.code)
-                self.code.append(CodeRow(number, text))
+            for count, (line, text) in enumerate(listing.rows, 1):
+                rows[line] = len(self.code)
+                self.code.append(CodeRow(count if listing.renumber else line, text))
         return rows
 
     def _find_first_row(self, record: Record) -> int:
