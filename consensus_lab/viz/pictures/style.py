@@ -30,8 +30,9 @@ COLORS = {
     "amber-line": ThemedColor("#8f6000", "#f0c24f"),
     "violet": ThemedColor("#8a3fae", "#cf9df5"),
     "grey": ThemedColor("#5b6672", "#97a3af"),
+    "green": ThemedColor("#3f7d0a", "#8fd14f"),
 }
-SLOTS = ("red", "blue", "amber", "violet", "grey")  # value colors, by palette slot
+SLOTS = ("red", "blue", "amber", "violet", "grey", "green")  # value colors, by palette slot
 FONT = "-apple-system, 'Segoe UI', 'Helvetica Neue', Arial, sans-serif"
 # Matches what `build_css` returns, so that `picture` can remove it from a standalone image:
 # `.cl-plot{--ink:...}@media(prefers-color-scheme:dark){.cl-plot{--ink:...}}`
@@ -114,8 +115,8 @@ def style(overrides: Mapping[str, Any] | None = None) -> Iterator[None]:
         "grid.linewidth": 0.8,
         "axes.prop_cycle": cycler(
             color=[color(get_line_color(slot)) for slot in range(len(SLOTS))],
-            linestyle=["-", "--", "-.", ":", "-"],
-            marker=["o", "s", "D", "^", "x"],
+            linestyle=["-", "--", "-.", ":", "-", "--"],
+            marker=["o", "s", "D", "^", "x", "v"],
         ),
         "xtick.color": color("line-2"),
         "ytick.color": color("line-2"),

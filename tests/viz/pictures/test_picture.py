@@ -94,7 +94,7 @@ def test_plots_use_theme_colors():
     assert "var(--blue)" in body and not any(light in body for light, _ in COLORS.values())
     assert any(text.text == "nodes" for text in root.iter("{http://www.w3.org/2000/svg}text"))
     with pytest.raises(ValueError, match="color must be one of"):
-        color("green")
+        color("pink")
 
 
 def test_theme_leaves_the_text_of_a_plot_alone():

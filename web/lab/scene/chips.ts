@@ -10,6 +10,9 @@
 
 import type { Chip, Chips, Scene, Slot } from "./types.ts";
 
+/** The slot shared by the values that have no color of their own. */
+export const SHARED_SLOT = 4;
+
 export const isWord = (chip: Chip): chip is { word: string } =>
   typeof chip === "object" && "word" in chip;
 
@@ -28,6 +31,7 @@ export function chipsText(chips: Chips) {
 export function findSlot({ values }: Pick<Scene, "values">, chip: Chip): Slot {
   const texts = Array.isArray(chip) ? [...chip, chipText(chip)] : [chipText(chip)];
   const slots = values.filter(([value]) => texts.includes(value)).map(([_value, slot]) => slot);
-  // The gray that values share has the highest slot, so the lowest is a color if any is.
-  return slots.length ? Math.min(...slots) : "none";
+  const colors = slots.filter((slot) => slot !== SHARED_SLOT);
+  if (colors.length) return Math.min(...colors);
+  return slots.length ? SHARED_SLOT : "none";
 }

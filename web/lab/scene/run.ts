@@ -6,7 +6,7 @@
  */
 
 import { clamp, isPresent } from "../shared/values.ts";
-import { chipsText } from "./chips.ts";
+import { chipsText, SHARED_SLOT } from "./chips.ts";
 import {
   bisect,
   buildTimeline,
@@ -16,9 +16,6 @@ import {
   type StepTimes,
 } from "./timeline.ts";
 import type { Field, Message, NodeState, PropertyStatus, Scene, Slot, Violation } from "./types.ts";
-
-/** The slot shared by the values that have no color of their own. */
-export const SHARED_SLOT = 4;
 
 /** A scene, indexed for drawing. It is never modified. */
 export interface Run extends Omit<Scene, "messages" | "valency">, StepTimes {

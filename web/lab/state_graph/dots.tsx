@@ -6,7 +6,7 @@
  * Each path's class names its color in state_graph.css.
  */
 
-import { SHARED_SLOT } from "../scene/run.ts";
+import { SHARED_SLOT } from "../scene/chips.ts";
 import { round } from "../shared/values.ts";
 import type { Graph, Kind } from "./graph.ts";
 
@@ -25,6 +25,7 @@ const HATCHES: Stroke[][] = [
   [...CENTER, [-0.4, -0.4, -0.4, -0.4], [-0.4, 0.4, -0.4, 0.4], [0.4, -0.4, 0.4, -0.4], [0.4, 0.4, 0.4, 0.4]],
   [[-0.45, 0.45, 0.45, -0.45]],
   [],
+  [[-0.45, -0.45, 0.45, 0.45]],
 ];
 /* The mark on a failure, by `Kind.sign`: a slash if it is stuck, and two bars for disagreement. */
 // prettier-ignore

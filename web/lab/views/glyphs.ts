@@ -5,7 +5,7 @@
  * own arrow tip and hatch pattern, so that values never differ by color alone.
  */
 
-import { SHARED_SLOT } from "../scene/run.ts";
+import { SHARED_SLOT } from "../scene/chips.ts";
 import type { Slot } from "../scene/types.ts";
 import { round } from "../shared/values.ts";
 import { attrs, circle, g, path, svg, type Child } from "./svg.ts";
@@ -17,12 +17,13 @@ const ARROW_TIPS = [
   "M0 0-4.2-3.1A3.4 3.4 0 1 0-4.2 3.1Z",
   "M-8.5-4.4 0 0-8.5 4.4Z",
   "M-7-2.8 0 0-7 2.8Z", // shared by all further values
+  "M0 0-5-3.8-10 0-5 3.8Z",
 ];
 
 export const getArrowTip = (slot: Slot) => ARROW_TIPS[slot === "none" ? SHARED_SLOT : slot];
 
 /** By slot. The shared slot has no pattern. */
-const HATCH_PATTERNS = ["vertical", "horizontal", "dots", "diagonal"];
+const HATCH_PATTERNS = ["vertical", "horizontal", "dots", "diagonal", undefined, "backslash"];
 
 const getPattern = (slot: Slot) => (slot === "none" ? undefined : HATCH_PATTERNS[slot]);
 
@@ -48,6 +49,10 @@ export function hatchPath(slot: Slot, gap: number, reach: number, outerReach = 0
     case "diagonal":
       return drawThree((offset, half) =>
         stroke(offset * cos45, offset * cos45, half * cos45, -half * cos45),
+      );
+    case "backslash":
+      return drawThree((offset, half) =>
+        stroke(offset * cos45, -offset * cos45, half * cos45, half * cos45),
       );
     case "dots":
       return dot(0, 0) + dot(-1, -1) + dot(1, -1) + dot(-1, 1) + dot(1, 1);

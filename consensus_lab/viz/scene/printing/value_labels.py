@@ -19,12 +19,12 @@ from consensus_lab.model.values.snapshots import freeze
 from consensus_lab.model.values.text import show
 from consensus_lab.viz.scene.node_steps import iter_node_steps
 
-COLOR_SLOTS = {"red": 0, "blue": 1, "amber": 2, "violet": 3, "purple": 3}  # positions in the palette
-FALLBACK_SLOT = 4  # gray, which any number of values can share
+COLOR_SLOTS = {"red": 0, "blue": 1, "amber": 2, "yellow": 2, "orange": 2, "violet": 3, "purple": 3, "green": 5}
+FALLBACK_SLOT = 4  # gray, which any number of values can share; a later slot goes only to a value that names it
 OTHER_COLORS = (
     "aqua", "azure", "beige", "black", "bronze", "brown", "burgundy", "coral", "crimson", "cyan", "emerald", "fuchsia",
-    "gold", "gray", "green", "grey", "indigo", "ivory", "khaki", "lavender", "lilac", "lime", "magenta", "maroon",
-    "mauve", "navy", "olive", "orange", "pink", "scarlet", "silver", "tan", "teal", "turquoise", "white", "yellow",
+    "gold", "gray", "grey", "indigo", "ivory", "khaki", "lavender", "lilac", "lime", "magenta", "maroon", "mauve",
+    "navy", "olive", "pink", "scarlet", "silver", "tan", "teal", "turquoise", "white",
 )  # fmt: skip
 # A word ends where the letters do, as in "x=red" and "RED_1", or where a capital follows a small letter, as in "isRed".
 WORD_BOUNDARY = r"(?:(?<![^\W\d_])|(?![^\W\d_])|(?<=[a-z])(?=[A-Z]))"
@@ -123,8 +123,8 @@ def _is_command(value: Value) -> bool:
 def assign_color_slots(texts: Sequence[str], commands: Collection[str] = ()) -> dict[str, int]:
     """Map value labels to palette slots: one that names a color gets that or gray, and others the next free slot.
 
-    >>> assign_color_slots(["green", "soup", "dark red", "red"])
-    {'green': 4, 'soup': 1, 'dark red': 4, 'red': 0}
+    >>> assign_color_slots(["pink", "soup", "dark red", "red"])
+    {'pink': 4, 'soup': 1, 'dark red': 4, 'red': 0}
 
     `commands` are those of the labels that are state machine commands. If any of them mentions a color, as "Write red"
     does, that color becomes a label too. Then a command that mentions exactly one color gets its slot, and every other
@@ -146,14 +146,15 @@ def assign_color_slots(texts: Sequence[str], commands: Collection[str] = ()) -> 
 def _assign_distinct_slots(labels: Sequence[str]) -> dict[str, int]:
     """Map labels to slots, such that only gray is shared."""
     slots = dict.fromkeys(labels, FALLBACK_SLOT)
-    free = list(range(FALLBACK_SLOT))
+    taken = set()
     # The plainest name has the first claim to a color: "red" comes before "Red", and that before "dark red".
     for label in sorted(slots, key=lambda label: (label not in COLOR_SLOTS, label.lower() not in COLOR_SLOTS)):
         slot = _find_named_slot(label)
-        if slot in free:
-            free.remove(slot)
+        if slot not in taken:
+            taken.add(slot)
             slots[label] = slot
     colorless = [label for label in slots if not COLOR_NAME.search(label)]
+    free = [slot for slot in range(FALLBACK_SLOT) if slot not in taken]
     slots.update(zip(colorless, free))
     return slots
 
