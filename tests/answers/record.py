@@ -1,7 +1,8 @@
-"""List the answers that the book and its graders give: ``python -m tests.answers.record [SECTION]``.
+"""List the answers that the book and its graders give: ``python -m tests.answers.record [SECTION ...]``.
 
-Without an argument, this rewrites ``answers.txt``. With one, it prints that section. A section is a page, an
-exercise, a listing or a template of the playground, and it has one line for each of these:
+This updates the named sections of ``answers.txt``, such as ``page:voting``, or by default all of them. It also removes
+those that no longer exist. A section is a page, an exercise, a listing or a template of the playground, and it has one
+line for each of these:
 
 - a search, with each property's verdict, the length of its counterexample and, if it is complete, its size;
 - a widget that shows runs, with a digest of their events;
@@ -10,6 +11,7 @@ exercise, a listing or a template of the playground, and it has one line for eac
 Only public names are used, so that the same record can be made before and after a change to the model or the checker.
 """
 
+import argparse
 import hashlib
 import json
 import re
@@ -34,6 +36,7 @@ from tools.notebooks import BOOK
 from tools.payloads import decompress_payloads, iter_widgets
 
 FILE = Path(__file__).with_name("answers.txt")
+COMMAND = "python -m tests.answers.record"
 RUN_START = re.compile(r'\{"format": ?"consensus-lab run"')
 SECTIONS = [
     *(f"page:{page}" for page in PAGES),
@@ -132,7 +135,7 @@ def print_section(section):
 
 def compute_answers(section):
     """Return the lines of a section. It gets a new interpreter, because the book caches some searches."""
-    command = [sys.executable, "-X", "utf8", "-m", "tests.answers.record", section]
+    command = [sys.executable, "-X", "utf8", "-m", "tests.answers.record", "--print", section]
     process = subprocess.run(command, cwd=BOOK.parent, capture_output=True, encoding="utf-8")
     if process.returncode:
         raise RuntimeError(f"{section} must run without errors, got:\n{process.stderr[-2_000:]}")
@@ -145,15 +148,29 @@ def read_answers():
     return {heading.strip("[]"): lines for heading, *lines in blocks}
 
 
-def write_answers():
+def update_answers(sections):
+    """Record some sections again, and keep the others that still exist."""
+    answers = read_answers()
     with ThreadPoolExecutor(2) as pool:
-        answers = zip(SECTIONS, pool.map(compute_answers, SECTIONS))
-        blocks = ["\n".join([f"[{section}]", *lines]) for section, lines in answers]
+        answers.update(zip(sections, pool.map(compute_answers, sections)))
+    blocks = ["\n".join([f"[{section}]", *answers[section]]) for section in SECTIONS if section in answers]
     FILE.write_text("\n\n".join(blocks) + "\n", encoding="utf-8")
 
 
+def main():
+    parser = argparse.ArgumentParser(COMMAND, description="Record the answers that the book and its graders give.")
+    parser.add_argument("sections", nargs="*", metavar="SECTION", help="such as page:voting; by default, all of them")
+    parser.add_argument("--print", choices=SECTIONS, metavar="SECTION", help="print a section instead of recording it")
+    options = parser.parse_args()
+    if options.print:
+        print_section(options.print)
+        return
+    known = {*SECTIONS, *read_answers()}
+    for section in options.sections:
+        if section not in known:
+            parser.error(f"SECTION must be one of {', '.join(SECTIONS)}, got {section!r}")
+    update_answers([section for section in SECTIONS if section in options.sections or not options.sections])
+
+
 if __name__ == "__main__":
-    if len(sys.argv) == 1:
-        write_answers()
-    else:
-        print_section(sys.argv[1])
+    main()

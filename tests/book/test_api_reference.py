@@ -68,7 +68,13 @@ def test_published_protocols_and_algorithms_cite_their_sources():
     classes = [cls for cls in find_documented_objects() if inspect.isclass(cls) and issubclass(cls, Node)]
     published = [cls for cls in classes if ".protocols." in cls.__module__ and cls not in UNPUBLISHED]
     assert protocols.Raft in published
-    assert [item for item in (*published, *ALGORITHMS) if "https://" not in read_section(item, "References")] == []
+    uncited = [
+        item.__name__ for item in (*published, *ALGORITHMS) if "https://" not in read_section(item, "References")
+    ]
+    assert not uncited, (
+        f"each docstring must have a References section with an https:// URL, but these don't: {', '.join(uncited)}; "
+        "add the paper's address, or list a protocol that has no paper in UNPUBLISHED"
+    )
 
 
 def test_raised_errors_are_documented():
