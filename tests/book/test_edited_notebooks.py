@@ -12,8 +12,8 @@ from consensus_book.printed import read_printed
 from consensus_book.printed.narration import MOMENT_MOVED, NARRATION_FILE, RUN_CHANGED
 from consensus_lab import ProtocolError
 from consensus_lab.widgets.payloads import get_main_scene
-from tests.book.variables import PAGES, read_cells, read_payloads
-from tools.cells import find_dependencies, find_globals, run_cell
+from tests.book.variables import PAGES, find_dependencies, find_globals, read_cells, read_payloads
+from tools.cells import run_cell
 from tools.notebooks import collect_narration
 from tools.printed import PRINTED, collect_cells
 

@@ -14,8 +14,7 @@ from consensus_book.protocols import BenOr, Report, Suggest
 from consensus_lab import protocols
 from consensus_lab.protocols import voting
 from consensus_lab.protocols.voting.rotating import Adopt, Adopted, Decision, Estimate, InRound
-from tests.book.variables import read_cells, read_payloads
-from tools.cells import find_globals
+from tests.book.variables import find_globals, read_cells, read_payloads
 from tools.notebooks import BOOK
 from tools.printed import CHAPTERS
 

@@ -1,11 +1,12 @@
 """Access to what the book's notebooks compute, without running them again in full."""
 
 import re
+import symtable
 from types import SimpleNamespace
 
 import nbformat
 
-from tools.cells import find_dependencies, run_cell
+from tools.cells import run_cell
 from tools.notebooks import BOOK, NOTEBOOKS
 from tools.payloads import iter_widgets
 
@@ -21,6 +22,36 @@ def read_cells(page):
 def list_exercises(page):
     """Return the names of the exercises that a page shows, in order."""
     return EXERCISE.findall("\n".join(cell.source for cell in read_cells(page)))
+
+
+def find_dependencies(code, cells):
+    """Return the cells that `code` depends on, directly or indirectly, in notebook order."""
+    dependencies = []
+    required_names, _ = find_globals(code)
+    for cell in reversed(cells):
+        if cell.cell_type == "code":
+            reads, writes = find_globals(cell.source)
+            if writes & required_names:
+                dependencies.append(cell)
+                required_names |= reads
+    return dependencies[::-1]
+
+
+def find_globals(code):
+    """Return the sets of global names that `code` reads and writes."""
+    reads = set()
+    writes = set()
+    tables = [symtable.symtable(code, "cell", "exec")]
+    while tables:
+        table = tables.pop()
+        tables += table.get_children()
+        for symbol in table.get_symbols():
+            if table.get_type() == "module" or symbol.is_global():
+                if symbol.is_referenced():
+                    reads.add(symbol.get_name())
+                if symbol.is_assigned() or symbol.is_imported():
+                    writes.add(symbol.get_name())
+    return reads, writes
 
 
 def load_variables(page, names):

@@ -6,8 +6,6 @@ Each names an exercise, a listing or the playground. This module finds it in the
 The code always comes from the reader's own editor, never from a link or a file, and it is not sandboxed.
 """
 
-from typing import Any
-
 from consensus_book.catalog import CATALOG, LISTINGS
 from consensus_book.grading.editor.checking import check_code, read_check_request, read_code
 from consensus_book.grading.editor.payload import CheckReply, ProgressReply
@@ -24,7 +22,7 @@ def handle_check(request: Request, _context: Context) -> CheckReply | ProgressRe
     name = request.get("exercise")
     if not isinstance(name, str) or name not in (PLAYGROUND, *CATALOG, *LISTINGS):
         raise ProtocolError(f"unknown exercise {name!r}")
-    return check_code(_find_target(name), read_check_request(request))
+    return check_code(find_target(name), read_check_request(request))
 
 
 @handler("with")
@@ -33,7 +31,7 @@ def handle_with(request: Request, _context: Context) -> Reply:
     nested = request.get("request")
     if isinstance(nested, dict) and nested.get("type") == "with":
         raise ProtocolError('"with" requests cannot be nested')
-    target = _find_target(str(request.get("exercise")))
+    target = find_target(str(request.get("exercise")))
     try:
         namespace = target.load(read_code(request, "code")).namespace
     except SubmissionError as error:
@@ -45,12 +43,8 @@ def handle_with(request: Request, _context: Context) -> Reply:
     return dispatch(nested, Context(protocols, target.properties))
 
 
-def load_namespace(code: str | None, name: str) -> dict[str, Any]:
-    """Execute `code` as the editor of the named exercise or listing would, and return its globals."""
-    return _find_target(name).load(code).namespace
-
-
-def _find_target(name: str) -> Target:
+def find_target(name: str) -> Target:
+    """Return the exercise or the listing that has a name, or else the playground."""
     if name in CATALOG:
         return ExerciseTarget(CATALOG[name])
     if name in LISTINGS:

@@ -3,6 +3,7 @@
 import re
 from dataclasses import replace
 
+from consensus_book.editor_requests import find_target
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.submission import find_last_protocol, load_submission
 from consensus_lab.widgets.requests.dispatch import handle_request
@@ -13,6 +14,11 @@ CODE = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 def read_solution(name):
     """Return the code in an exercise's solution."""
     return "\n".join(CODE.findall(CATALOG[name].solution))
+
+
+def load_namespace(code, name):
+    """Execute `code` as the editor of the named exercise or listing would, and return its globals."""
+    return find_target(name).load(code).namespace
 
 
 def grade_protocol(name, protocol, names, case=None):

@@ -9,7 +9,6 @@ from consensus_book.chapters.consensus import listings as consensus
 from consensus_book.chapters.paxos import listings as paxos
 from consensus_book.chapters.replication import listings as replication
 from consensus_book.chapters.voting import listings as voting
-from consensus_book.editor_requests import load_namespace
 from consensus_book.exercises import read_template
 from consensus_book.grading import search
 from consensus_lab import ProtocolError, Run, explore
@@ -23,6 +22,7 @@ from tests.book_package.chapters.listings.cells import (
     send,
 )
 from tests.book_package.chapters.listings.edits import AGREEMENT, ANSWERS, EDITS, PASSED, TERMINATION, VALIDITY
+from tests.book_package.grading.answers import load_namespace
 from tools.cells import run_cell
 
 SUGGESTED = {
