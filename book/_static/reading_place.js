@@ -129,11 +129,16 @@
   }
 
   function save() {
-    if (!place) return sessionStorage.setItem(STORAGE_KEY, "null");
+    sessionStorage.removeItem(STORAGE_KEY);
+    if (!place) return;
     const { block, ...point } = place;
     const section = block.closest("section");
     const index = listBlocks(section).indexOf(block);
-    sessionStorage.setItem(STORAGE_KEY, JSON.stringify({ ...point, section: section.id, index }));
+    try {
+      sessionStorage.setItem(STORAGE_KEY, JSON.stringify({ ...point, section: section.id, index }));
+    } catch {
+      // Storage has filled up since color_mode.js tried it.
+    }
     // The browser's own position would only fight with ours, provided that ours has been stored.
     if (sessionStorage.getItem(STORAGE_KEY)) history.scrollRestoration = "manual";
   }

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser import load_page
+from tests.browser import STORAGE_FULL, load_page
 
 LAPTOP, PHONE = {"width": 1366, "height": 768}, {"width": 390, "height": 664}
 every_screen = pytest.mark.parametrize("screen", [LAPTOP, PHONE], ids=["laptop", "phone"])
@@ -65,6 +65,13 @@ def test_reload_returns_to_the_same_challenge(open_page, screen, has_anchoring):
     for _ in range(2):
         page.reload()
         assert get_top(exercise) == pytest.approx(top, abs=3)
+
+
+def test_leaving_raises_no_error_once_storage_has_filled_up(open_page):
+    page = open_page("consensus.html", {})
+    scroll_to(page.locator("h2").first, -200)
+    page.evaluate(f"() => {{ {STORAGE_FULL} document.dispatchEvent(new Event('visibilitychange')); }}")
+    assert page.evaluate("history.scrollRestoration") == "auto"
 
 
 @pytest.mark.parametrize("fragment", ["#why-paxos-is-safe", "#figure=one-ballot&step=2", "#run=one-ballot&step=2"])
