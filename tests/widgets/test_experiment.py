@@ -34,6 +34,25 @@ def test_moving_a_slider_shows_the_new_result_or_error():
     assert result.value.startswith("ZeroDivisionError")
 
 
+@pytest.mark.parametrize(
+    "measure", [survivors, lambda nodes: Figure(simulate(System(MajorityVote, nodes, {0: "red"})))]
+)
+def test_interrupted_setting_replaces_the_old_result_with_a_message(measure):
+    def interrupt_at_six(nodes, crashes):
+        if crashes == 6:
+            raise KeyboardInterrupt
+        return measure(nodes)
+
+    experiment = Experiment(interrupt_at_six, nodes=[3], crashes=[2, 6])
+    before = repr(experiment)
+    for _ in range(2):
+        experiment.sliders["crashes"].value = 6
+        assert experiment.children[-1].value.startswith("Interrupted")
+        experiment.sliders["crashes"].value = 2
+        assert repr(experiment) == before
+        assert "Interrupted" not in getattr(experiment.children[-1], "value", "")
+
+
 def test_plot_marks_the_first_slider_in_every_axes():
     figures = []
 
