@@ -20,7 +20,7 @@ from consensus_lab.checker.results import Report, Result, build_interrupt
 from consensus_lab.checker.search.deadline import Deadline
 from consensus_lab.checker.search.limits import MAX_COUNT, MAX_SECONDS, validate_limits
 from consensus_lab.checker.vacuity import Handler, describe_unused_handlers
-from consensus_lab.model.errors import ProtocolError, hide_library_frames
+from consensus_lab.model.errors import ProtocolError, convert_arguments, hide_library_frames
 from consensus_lab.model.node import Node, handles_proposals
 from consensus_lab.model.properties.definitions import (
     CONSENSUS,
@@ -47,6 +47,7 @@ EXPLORE_TIME_SHARE = 0.6  # the rest of a time limit is for fuzzing
 
 
 @hide_library_frames
+@convert_arguments
 def verdict(
     protocol: type[Node] | Sequence[type[Node]],
     n: int = 3,

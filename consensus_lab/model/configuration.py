@@ -19,7 +19,7 @@ from typing import Any, Self
 from consensus_lab.model.engine.handlers import explain_erased
 from consensus_lab.model.engine.states import LocalState, NodeSnapshot
 from consensus_lab.model.engine.transitions import ENVIRONMENT, SITES, Environment, Site, StateSpace, Vector, get_space
-from consensus_lab.model.errors import Failure, ProtocolError
+from consensus_lab.model.errors import Failure, ProtocolError, convert_number
 from consensus_lab.model.events import Deliver, Event, Propose, Timeout
 from consensus_lab.model.messages import Envelope
 from consensus_lab.model.node import Effects
@@ -99,6 +99,7 @@ class Configuration:
         system = self.system
         if isinstance(node, slice):
             return [*map(self._get_view, system.nodes[node])]
+        node = convert_number(node)
         if isinstance(node, int) and -system.n <= node < 0:
             node += system.n
         if node in system.names:

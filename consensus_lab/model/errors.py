@@ -6,6 +6,7 @@ exception classes, this module has three groups of helpers:
 - Tracebacks: `hide_library_frames` removes our frames, and `Failure` records the user's line.
 - Advice: `describe_mistake` adds a fix to common exceptions, such as "Did you mean self.vote?".
 - Arguments: `require` and its relatives state a requirement, the value received and the fix.
+  `convert_number` and its relatives accept NumPy's numbers, so that the rest of the package sees only Python's.
 """
 
 from __future__ import annotations
@@ -18,6 +19,7 @@ from bdb import BdbQuit
 from collections.abc import Callable, Iterable
 from difflib import get_close_matches
 from functools import wraps
+from numbers import Integral, Real
 from types import TracebackType
 from typing import Any, NamedTuple, ParamSpec, TypeGuard, TypeVar
 
@@ -273,6 +275,32 @@ def format_error(error: BaseException) -> str:
 
 
 # -- Arguments --
+
+
+def convert_number(value: Any) -> Any:
+    """Return a number of another type, such as one of NumPy's, as an int or a float. Leave anything else as it is."""
+    if type(value) in (int, float, bool) or not isinstance(value, Real):
+        return value
+    return int(value) if isinstance(value, Integral) else float(value)
+
+
+def convert_arguments(function: Callable[P, T]) -> Callable[P, T]:
+    """Decorate a function, so that each argument goes through `convert_number`."""
+
+    @wraps(function)
+    def call(*arguments: P.args, **keywords: P.kwargs) -> T:
+        __tracebackhide__ = True  # for pytest and IPython
+        positional: Any = map(convert_number, arguments)
+        named: Any = {name: convert_number(value) for name, value in keywords.items()}
+        return function(*positional, **named)
+
+    return call
+
+
+def convert_fields(instance: object, *names: str) -> None:
+    """Apply `convert_number` to some fields of a frozen dataclass."""
+    for name in names:
+        object.__setattr__(instance, name, convert_number(getattr(instance, name)))
 
 
 def is_int(value: object) -> TypeGuard[int]:

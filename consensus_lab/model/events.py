@@ -13,6 +13,7 @@ from enum import Enum
 from functools import cached_property
 from typing import Any, cast, get_args
 
+from consensus_lab.model.errors import convert_fields
 from consensus_lab.model.messages import Envelope, Message, StartSignal
 from consensus_lab.model.values import Value
 from consensus_lab.model.values.snapshots import Snapshot, copy_value, freeze
@@ -40,6 +41,11 @@ class _Event:
         return hash(self.key)
 
 
+class _NodeEvent(_Event):
+    def __post_init__(self) -> None:
+        convert_fields(self, "node")
+
+
 class _MessageEvent(_Event):
     envelope: Envelope
 
@@ -50,7 +56,7 @@ class _MessageEvent(_Event):
 
 
 @dataclass(frozen=True, eq=False)
-class Propose(_Event):
+class Propose(_NodeEvent):
     """A client of `node` proposes `value`.
 
     Attributes
@@ -68,6 +74,7 @@ class Propose(_Event):
     choices: tuple[Value, ...] = ()
 
     def __post_init__(self) -> None:
+        super().__post_init__()
         object.__setattr__(self, "value", copy_value(self.value, "the proposal"))
 
     @property
@@ -120,7 +127,7 @@ class Duplicate(_MessageEvent):
 
 
 @dataclass(frozen=True, eq=False)
-class Timeout(_Event):
+class Timeout(_NodeEvent):
     """An armed timer of `node` fires.
 
     Attributes
@@ -145,7 +152,7 @@ class Timeout(_Event):
 
 
 @dataclass(frozen=True, eq=False)
-class Crash(_Event):
+class Crash(_NodeEvent):
     """A node crashes: it loses its non-durable state and takes no steps until it restarts.
 
     Attributes
@@ -158,7 +165,7 @@ class Crash(_Event):
 
 
 @dataclass(frozen=True, eq=False)
-class Restart(_Event):
+class Restart(_NodeEvent):
     """A crashed node restarts with its durable fields and its decision.
 
     Attributes

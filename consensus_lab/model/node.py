@@ -18,7 +18,7 @@ from dataclasses import MISSING, Field
 from inspect import CO_ASYNC_GENERATOR, CO_COROUTINE, CO_GENERATOR, signature
 from typing import Any, ClassVar, TypeGuard, TypeVar, cast
 
-from consensus_lab.model.errors import ProtocolError, require
+from consensus_lab.model.errors import ProtocolError, convert_arguments, convert_number, require
 from consensus_lab.model.introspection.class_versions import record_definition
 from consensus_lab.model.messages import Message
 from consensus_lab.model.values import Value
@@ -146,6 +146,7 @@ class Node:
             require_fields(cls, cls.state_defaults)
         record_definition(cls)
 
+    @convert_arguments
     def __new__(cls, /, *arguments: Any, **keywords: Any) -> Any:
         """Return a subclass whose nodes pass these arguments to ``__init__``."""
         init: Callable[[Any], None] = (lambda self: None) if cls.__init__ is object.__init__ else cls.__init__
@@ -279,6 +280,7 @@ class Node:
         """
         effects = _get_effects(self)
         timer = freeze(name, "the timer name")
+        after = convert_number(after)
         if not (isinstance(after, (int, float)) and 0 < after <= MAX_TIMER_DELAY):  # pyright: ignore[reportUnnecessaryIsInstance]
             limit = f"{MAX_TIMER_DELAY:g}"
             raise ValueError(f"set_timer({name!r}): 'after' must be above 0 and at most {limit}, got {after!r}")

@@ -11,7 +11,15 @@ from string import ascii_uppercase
 from types import EllipsisType
 from typing import Any, NamedTuple, Self
 
-from consensus_lab.model.errors import SURROGATE, ProtocolError, as_tuple, is_int, require
+from consensus_lab.model.errors import (
+    SURROGATE,
+    ProtocolError,
+    as_tuple,
+    convert_arguments,
+    convert_number,
+    is_int,
+    require,
+)
 from consensus_lab.model.introspection.class_versions import record_use
 from consensus_lab.model.network import NETWORKS, Links, Network
 from consensus_lab.model.node import Node, handles_proposals, is_protocol
@@ -47,6 +55,7 @@ class Budgets(NamedTuple):
 class Parameters:
     """The part of a `System` that describes it, without running anything. `System` documents the arguments."""
 
+    @convert_arguments
     def __init__(
         self,
         protocol: type[Node] | Node | Sequence[type[Node] | Node],
@@ -133,7 +142,8 @@ class Parameters:
         return are_same and strict_equal(self.proposals, other.proposals)
 
     def validate_node_id(self, node: object) -> int:
-        """Return `node` if it is a valid node ID, or else raise ProtocolError."""
+        """Return `node` as an int if it is a valid node ID, or else raise ProtocolError."""
+        node = convert_number(node)
         if not (is_int(node) and 0 <= node < self.n):
             raise ProtocolError(f"{self}: there is no node {node!r}; node IDs are 0 to {self.n - 1}")
         return node

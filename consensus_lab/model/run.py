@@ -24,6 +24,8 @@ from consensus_lab.model.errors import (
     DisabledEventError,
     ProtocolError,
     as_tuple,
+    convert_arguments,
+    convert_number,
     hide_library_frames,
     is_int,
     require,
@@ -80,6 +82,7 @@ class Run(RichDisplayMixin):
     until: float | None = None  # set by `simulate` to its time limit, unless it reached `max_events` first
     _skipped: tuple[Configuration, ...] = ()  # those that `skip` has left out
 
+    @convert_arguments
     def __init__(
         self,
         system: System,
@@ -98,7 +101,7 @@ class Run(RichDisplayMixin):
         self.outages = outages
         if times is None:
             times = accumulate([DEFAULT_TIME_STEP] * len(self.events))
-        self.times = as_tuple(times, "times must be a list with one time per event")
+        self.times = tuple(map(convert_number, as_tuple(times, "times must be a list with one time per event")))
         if len(self.times) != len(self.events):
             raise ProtocolError(f"times must have one entry per event ({len(self.events)}), got {len(self.times)}")
 
@@ -237,6 +240,7 @@ class Run(RichDisplayMixin):
             trace.append((reaction, configuration))
         return self.derive(trace, seed=None)
 
+    @convert_arguments
     def rewind(self, k: int) -> Run:
         """Return the run consisting of the first `k` events.
 
@@ -312,6 +316,7 @@ class Run(RichDisplayMixin):
         graph.add_edges_from(iter_message_edges(self.events, self.message_records), kind="message")
         return graph
 
+    @convert_arguments
     def skip(self, k: int) -> Run:
         """Return the run without its first `k` events. The result can be drawn, but not replayed or saved."""
         rest = Run(self.system, self.events[k:], self.times[k:], seed=self.seed)

@@ -171,7 +171,7 @@ class Script:
         The request is the one at `position` among all the messages of class `kind` that `node` has ever sent to that
         receiver. By default, it is the latest.
         """
-        receivers = [to] if isinstance(to, int) else to
+        receivers = to if isinstance(to, Iterable) else [to]
         for receiver in receivers:
             request = self._find_delivery(self.sent, node, receiver, kind, position, fields={})
             if request is None:

@@ -196,6 +196,7 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
 
         It is None for a field that `start` creates, on this node or on another of its class.
         """
+        node = self.validate_node_id(node)
         memo = self._get_space().memo
         fields: dict[str, Value] = {}
         for peer in self.nodes:

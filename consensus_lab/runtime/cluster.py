@@ -19,7 +19,7 @@ from math import inf
 from pathlib import Path
 from typing import Any, Self
 
-from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.errors import ProtocolError, convert_arguments
 from consensus_lab.model.formats.json_values import decode_value, encode_arguments, encode_value, find_named_classes
 from consensus_lab.model.node import Node, split_arguments
 from consensus_lab.model.system import System
@@ -69,6 +69,7 @@ class Cluster(WriteOnceProvider):
     'red'
     """
 
+    @convert_arguments
     def __init__(
         self,
         protocol: type[Node] | Sequence[type[Node]],

@@ -17,7 +17,16 @@ from typing import Any
 
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.engine.memo import pick_indices
-from consensus_lab.model.errors import HandlerError, ProtocolError, as_tuple, hide_library_frames, require, require_seed
+from consensus_lab.model.errors import (
+    HandlerError,
+    ProtocolError,
+    as_tuple,
+    convert_arguments,
+    convert_number,
+    hide_library_frames,
+    require,
+    require_seed,
+)
 from consensus_lab.model.events import (
     Crash,
     Deliver,
@@ -52,6 +61,7 @@ class SimulationError(HandlerError):
 
 
 @hide_library_frames
+@convert_arguments
 def simulate(
     system: System,
     seed: int | str = 0,
@@ -128,6 +138,7 @@ class Simulation:
         If an argument is invalid, here or in a method, such as an unknown node ID.
     """
 
+    @convert_arguments
     def __init__(
         self,
         system: System,
@@ -172,6 +183,7 @@ class Simulation:
         _, configuration = self._trace[-1]
         return configuration
 
+    @convert_arguments
     def at(self, time: float, event: Event) -> None:
         """Schedule a Propose, Crash or Restart `event` for virtual time `time`, or for now if that has passed."""
         self.system.validate_node_id(event.node)
@@ -182,6 +194,7 @@ class Simulation:
         """Propose `value` at `node` at the current time."""
         self.at(self.time, Propose(node, value))
 
+    @convert_arguments
     def drop_messages(self, time: float, sender: int, receiver: int) -> None:
         """Drop the messages now in flight from `sender` to `receiver` at virtual time `time`.
 
@@ -196,6 +209,7 @@ class Simulation:
         self.system.validate_node_id(receiver)
         self._queue.drop(max(time, self.time), sender, receiver)
 
+    @convert_arguments
     def reschedule_timer(self, node: int, name: str, due: float) -> None:
         """Change when an armed timer fires.
 
@@ -226,6 +240,7 @@ class Simulation:
         return self._last.fields(node)
 
     @hide_library_frames
+    @convert_arguments
     def run(self, until: float | None = None, max_events: int = 10_000) -> None:
         """Run until the queue is empty, virtual time `until` is reached, or `max_events` more events happen.
 
@@ -391,7 +406,7 @@ def _validate_samples(delay: Delay) -> Delay:
 
     def sample(rng: Random) -> float:
         try:
-            time: Any = delay(rng)
+            time = convert_number(delay(rng))
         except Exception as error:
             raise ProtocolError(
                 f"delay must be a function of a random.Random, but calling it raised {error!r:.200}; "

@@ -6,6 +6,7 @@ This module records the runs that it is given. When the reader changes one, `req
 from collections.abc import Mapping, Sequence
 
 from consensus_lab.checker.results import Report
+from consensus_lab.model.errors import convert_arguments
 from consensus_lab.model.run import Run
 from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.widgets.counterexamples import build_report_entries
@@ -56,6 +57,7 @@ class Stage(RunWidget[StagePayload]):
 
     kind = "stage"
 
+    @convert_arguments
     def __init__(
         self,
         runs: Run | Sequence[Run] | Mapping[str, Run | Sequence[Run]] | Report,

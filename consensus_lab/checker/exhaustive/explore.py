@@ -13,7 +13,7 @@ from consensus_lab.checker.exhaustive.state_graph import StateGraph
 from consensus_lab.checker.results import build_interrupt
 from consensus_lab.checker.search.limits import validate_limits
 from consensus_lab.model.engine.transitions import ENVIRONMENT
-from consensus_lab.model.errors import ProtocolError, hide_library_frames, require
+from consensus_lab.model.errors import ProtocolError, convert_arguments, hide_library_frames, require
 from consensus_lab.model.node import is_protocol
 from consensus_lab.model.properties.definitions import CONSENSUS, Property, require_properties
 from consensus_lab.model.properties.temporal import Condition
@@ -25,6 +25,7 @@ PROBE_STATES = 1_500
 
 
 @hide_library_frames
+@convert_arguments
 def explore(
     system: System,
     *,

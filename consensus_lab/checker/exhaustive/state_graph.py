@@ -23,7 +23,7 @@ from consensus_lab.checker.valency.decision_steps import TwoWayStep, find_two_wa
 from consensus_lab.checker.valency.exact import UNKNOWN, find_valencies
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.engine.transitions import StateSpace, Vector, advance, list_moves
-from consensus_lab.model.errors import ProtocolError, hide_library_frames, require
+from consensus_lab.model.errors import ProtocolError, convert_arguments, hide_library_frames, require
 from consensus_lab.model.events import Event, describe
 from consensus_lab.model.properties.definitions import Property
 from consensus_lab.model.run import Run
@@ -111,6 +111,7 @@ class StateGraph(ReportDisplayMixin):
         return str(self.results)
 
     @hide_library_frames
+    @convert_arguments
     def resume(
         self, *, seconds: float | None = None, max_states: int | None = None, progress: bool | Progress = False
     ) -> StateGraph:

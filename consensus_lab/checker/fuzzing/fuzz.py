@@ -27,7 +27,15 @@ from consensus_lab.checker.search.deadline import Deadline
 from consensus_lab.checker.search.limits import GRACE_FACTOR, collect_less_garbage
 from consensus_lab.checker.search.progress import Progress, track_progress
 from consensus_lab.checker.vacuity import describe_unused_handlers, explain_vacuity
-from consensus_lab.model.errors import HandlerError, ProtocolError, as_tuple, hide_library_frames, require, require_seed
+from consensus_lab.model.errors import (
+    HandlerError,
+    ProtocolError,
+    as_tuple,
+    convert_arguments,
+    hide_library_frames,
+    require,
+    require_seed,
+)
 from consensus_lab.model.events import Event
 from consensus_lab.model.properties.definitions import CONSENSUS, Property, add_assertion, require_properties
 from consensus_lab.model.run import Run
@@ -104,6 +112,7 @@ class FuzzResult(ReportDisplayMixin):
 
 
 @hide_library_frames
+@convert_arguments
 def fuzz(
     system: System,
     *,

@@ -7,7 +7,7 @@ that field before and after each step of a run, which gives it the order of all 
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.errors import ProtocolError, convert_number
 from consensus_lab.model.node import Node
 from consensus_lab.model.values.snapshots import copy_value
 
@@ -75,7 +75,7 @@ class RecordingNode(Node):
             If there is no such call, or it has already returned.
         """
         calls = self._list_numbers("call")
-        call = len(calls) if call is None else call
+        call = len(calls) if call is None else convert_number(call)
         if call not in calls:
             raise ProtocolError("record_return() has no matching call; call self.record_call(command) first")
         if call in self._list_numbers("return"):

@@ -9,7 +9,7 @@ import re
 from collections.abc import Callable, Iterable, Sequence
 
 from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.errors import ProtocolError, convert_number
 from consensus_lab.model.events import Propose, describe
 from consensus_lab.model.properties.definitions import Property
 from consensus_lab.model.run import Run
@@ -25,7 +25,7 @@ def find_steps(run: Run, conditions: Sequence[Condition], properties: Iterable[P
     steps = []
     step = -1  # so that the first condition can match step 0
     for condition in conditions:
-        step = _find_step(run, phrases, condition, previous=step)
+        step = _find_step(run, phrases, convert_number(condition), previous=step)
         steps.append(step)
     if conditions[0] == "start":
         return _skip_opening_proposals(run, steps)
