@@ -15,6 +15,7 @@ from copy import deepcopy
 from dataclasses import Field, dataclass, field
 from enum import Enum
 from functools import cache
+from inspect import get_annotations
 from typing import NamedTuple
 
 # -- States --
@@ -399,7 +400,7 @@ def read_defaults(protocol):
     *own_classes, _node, _object = protocol.__mro__
     defaults = {}
     for cls in reversed(own_classes):
-        for name in vars(cls).get("__annotations__", ()):
+        for name in get_annotations(cls):
             if hasattr(protocol, name):
                 default = getattr(protocol, name)
                 defaults[name] = default.default_factory() if isinstance(default, Field) else default

@@ -135,6 +135,7 @@ class Handlers:
         node.majority = _compute_majority(self.system)
         node._effects = effects
         node.__dict__.update(fields)
+        self._latest_node = node  # keeps its address in use, so that repeating a call exposes any use of id(self)
         return node
 
     def wrap_error(self, node: int, call: str, error: BaseException) -> ProtocolError:
