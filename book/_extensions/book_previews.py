@@ -1,7 +1,7 @@
 """Show each chapter's picture on the front page, and in the previews of links to the chapter.
 
 ``book/previews.yml`` lists the pictures, and ``tools/record_pictures.py`` records them. In the introduction's
-notebook, the chapters are a plain list inside ``<div class="cl-chapters">``, which ``book.css`` lays out as cards.
+notebook, the chapters are a plain list inside ``<div class="cl-chapters">``, which ``chapter_cards.css`` lays out.
 """
 
 import re

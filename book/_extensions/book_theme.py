@@ -28,6 +28,25 @@ THEME_SHEETS = (
     "mystnb.*.css",
     "sphinx-design.min.css",
 )
+# The files of book/_styles. They are combined into book.css, in this order.
+BOOK_SHEETS = (
+    "variables.css",
+    "typography.css",
+    "code.css",
+    "cells.css",
+    "details.css",
+    "admonitions.css",
+    "tables.css",
+    "figures.css",
+    "reference.css",
+    "layout.css",
+    "playgrounds.css",
+    "widgets.css",
+    "header.css",
+    "front_page.css",
+    "chapter_cards.css",
+    "print.css",
+)
 ICON_FONT = "vendor/fontawesome/webfonts/fa-solid-900"
 
 # Markup that axe-core rejects. Extensions generate it, so no template can override it.
@@ -37,7 +56,7 @@ ACCESSIBILITY_FIXES = {
     '<th class="head"><p></p></th>': "<td></td>",
 }
 CODE_BLOCK = re.compile(r'(?<=<div class="highlight"><pre>).*?(?=</pre>)', re.DOTALL)
-# book.css gives these tokens no color, and they would make up half of a chapter's elements.
+# code.css gives these tokens no color, and they would make up half of a chapter's elements.
 UNSTYLED_TOKEN = re.compile(r'<span class="(?:n|nb|nc|nd|nf|nn|bp|fm|kc|mi|mf|o|p|w)">([^<]*)</span>')
 LONG_CALL = re.compile(r"[\w.]{12}\((?!\))")  # A line may break after this, instead of in the middle of a name.
 EAGER_SVG = re.compile(r'<img (?![^<>]*loading=)([^<>]*)src="data:image/svg\+xml;base64,([\w+/=\s]+)"')
@@ -59,7 +78,7 @@ def rewrite_body(app, pagename, templatename, context, doctree):
 
 
 def rewrite_code(block):
-    """Give each line an element that knows its indentation, so that book.css can wrap it with a hanging indent."""
+    """Give each line an element that knows its indentation, so that code.css can wrap it with a hanging indent."""
     code = UNSTYLED_TOKEN.sub(r"\1", block[0]).removeprefix("<span></span>")
     lines = LONG_CALL.sub(r"\g<0><wbr>", code).split("\n")
     indents = [len(re.match(" *", re.sub("<[^>]*>", "", line))[0]) for line in lines]
@@ -115,6 +134,16 @@ def select_assets(app, pagename, templatename, context, doctree):
     context["theme_scripts"] = [context["pathto"](name, resource=True) for name in delayed]
 
 
+def write_book_sheet(app):
+    """Combine the book's style sheets, because each request for one blocks rendering."""
+    if app.builder.format != "html":
+        return
+    static = Path(app.outdir) / "_static"
+    static.mkdir(parents=True, exist_ok=True)
+    css = "\n".join((ROOT / "book" / "_styles" / name).read_text(encoding="utf-8") for name in BOOK_SHEETS)
+    (static / "book.css").write_text(css, encoding="utf-8")
+
+
 def write_theme_sheet(app, exception):
     """Combine the theme's style sheets and remove the rules that no page uses."""
     if exception or app.builder.format != "html":
@@ -148,6 +177,7 @@ def setup(app):
             if listener.handler.__module__.startswith(UNUSED_EXTENSIONS):
                 app.disconnect(listener.id)
     app.connect("config-inited", apply_title)
+    app.connect("builder-inited", write_book_sheet)
     app.connect("html-page-context", rewrite_body, priority=900)
     app.connect("html-page-context", expand_sidebar_parts, priority=900)
     app.connect("html-page-context", select_assets, priority=950)

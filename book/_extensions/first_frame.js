@@ -1,4 +1,4 @@
-// Defer layout of offscreen content until the first widget is drawn; see the end of book.css.
+// Defer layout of offscreen content until the first widget is drawn; see book/_styles/widgets.css.
 // Fragment links and restored scroll positions need the full layout immediately.
 (() => {
   const { dataset } = document.documentElement;

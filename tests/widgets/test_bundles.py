@@ -25,7 +25,9 @@ def test_styles_work_in_safari_16(name):
 
 
 def test_theme_styles_work_in_safari_16():
-    assert "light-dark(" not in (ROOT / "book" / "_static" / "book.css").read_text(encoding="utf-8")
+    sheets = list((ROOT / "book" / "_styles").glob("*.css"))
+    assert sheets
+    assert not [path.name for path in sheets if "light-dark(" in path.read_text(encoding="utf-8")]
 
 
 @pytest.mark.parametrize(

@@ -32,7 +32,7 @@ export function Workspace({ model, hasTask, onNext, children }: WorkspaceProps) 
   const { scope, bounds } = model.payload;
   const checked = model.checked.value;
   const { ref: element, width } = useSize();
-  // exercise.css makes this a grid when there is room for two columns. The width is 0 until the
+  // workspace.css makes this a grid when there is room for two columns. The width is 0 until the
   // element has been measured.
   const isWide = width > 0 && getComputedStyle(element.current!).display === "grid";
   const actions = model.draft.value.hasPassed.value && (

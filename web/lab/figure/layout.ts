@@ -3,7 +3,7 @@
 import { clamp } from "../shared/values.ts";
 import type { FigurePayload } from "./payload.ts";
 
-const NARROW_WIDTH = 560; // as in figure.css; two runs are stacked below this
+const NARROW_WIDTH = 560; // as in pane.css; two runs are stacked below this
 /** The least width at which the steps are listed beside the pictures. */
 const BESIDE_WIDTH = { oneRun: 820, twoRuns: 930 };
 /** The least room in which they are listed below. */
@@ -11,7 +11,7 @@ const BELOW: Room = { width: 620, windowHeight: 700 };
 const MAX_HEIGHT = { wide: 556, aboveList: 480, narrow: 680, stacked: 790 };
 /** A narrow figure shrinks to fit the window, but no further than this. */
 const MIN_NARROW_HEIGHT = 610;
-const LINK_LABEL_HEIGHT = 29; // as in ui.css, plus the figure's borders
+const LINK_LABEL_HEIGHT = 29; // as in hosts/links.css, plus the figure's borders
 const EXPERIMENT_HEIGHT = { wide: 80, narrow: 135 }; // left for the sliders and the outcome
 
 interface Room {

@@ -20,7 +20,7 @@ import type { Target } from "../views/view.ts";
 import type { FigureModel } from "./model.ts";
 import { Observed } from "./observer.tsx";
 
-const CODE_HEIGHT = 79; // pixels, as in panels.css
+const CODE_HEIGHT = 79; // pixels, as in panels/code.css
 
 interface Props {
   model: FigureModel;

@@ -15,7 +15,7 @@ export const loadFonts = () =>
 /** Create helpers that measure and truncate text on a canvas, without forcing a layout. */
 export function createRuler(family: string) {
   const context = document.createElement("canvas").getContext("2d")!;
-  context.textRendering = "geometricPrecision"; // as in ui.css
+  context.textRendering = "geometricPrecision"; // as in ui/base.css
   const widths = new Map<string, number>();
   let currentFont = "";
 
