@@ -27,4 +27,4 @@ repos:
         name: prettier
         entry: .venv/bin/node web/node_modules/.bin/prettier --config=web/package.json --write
         language: system
-        types_or: [javascript, ts]
+        types_or: [css, javascript, ts, tsx]
