@@ -5,6 +5,7 @@ import { PlayButton, SpeedSelect } from "#lab/panels/transport.tsx";
 import { Button, Select } from "#lab/ui/controls.tsx";
 import { Popup } from "#lab/ui/popup.tsx";
 import type { LiveRun } from "./live_run.ts";
+import type { Progress } from "./progress.ts";
 import type { Rule, Spec } from "./types.ts";
 
 export function Playback({ live }: { live: LiveRun }) {
@@ -63,8 +64,14 @@ function RuleSelect({ rules, value, onChange }: RuleSelectProps) {
   );
 }
 
-/** `draft` is the reader's latest Raft, if they have one. */
-export function Settings({ live, draft }: { live: LiveRun; draft: Spec["own"] }) {
+interface SettingsProps {
+  live: LiveRun;
+  /** The reader's latest Raft, if they have one. */
+  draft: Spec["own"];
+  progress: Progress;
+}
+
+export function Settings({ live, draft, progress }: SettingsProps) {
   const { rules, sizes } = live.excerpt.value;
   const moreButton = useRef<HTMLButtonElement>(null);
   const [isOpen, setOpen] = useState(false);
@@ -80,6 +87,10 @@ export function Settings({ live, draft }: { live: LiveRun; draft: Spec["own"] })
   function showFailure() {
     setOpen(false);
     live.showFailure();
+  }
+  function resetMissions() {
+    setOpen(false);
+    progress.reset();
   }
   /** Start a run with the next seed. If the reader's code is running, use their latest draft. */
   function startOver() {
@@ -135,6 +146,7 @@ export function Settings({ live, draft }: { live: LiveRun; draft: Spec["own"] })
             onChange={(servers) => restart({ servers })}
           />
           {spec.own ? renderOwnOptions() : renderBookOptions()}
+          <button onClick={resetMissions}>Reset missions</button>
         </Popup>
       )}
     </div>

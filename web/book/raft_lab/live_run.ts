@@ -1,5 +1,5 @@
 /*
- * The playground's only state: a time, and the excerpt of the run around it.
+ * The state of the playground's run: a time, and the excerpt of the run around it.
  *
  * Python computes an excerpt from a spec (settings, seed and timed actions) and returns the spec
  * with it. A change therefore takes effect only when Python has applied it. The components read
@@ -50,6 +50,8 @@ export class LiveRun {
   readonly latest = signal(START_TIME);
   /** The last time that the reader asked to see. */
   readonly sought = signal(START_TIME);
+  /** Whether the reader has found out that a server has a menu, and used it. */
+  readonly hasActedOnServer = signal(false);
   /** A run that breaks a property, while the reader is looking at it. */
   readonly counterexample = signal<FigurePayload | null>(null);
 
@@ -109,6 +111,7 @@ export class LiveRun {
 
   /** Make an action happen now, in place of any later actions. */
   act(action: Action) {
+    if (action.node !== undefined) this.hasActedOnServer.value = true;
     if (this.stop.value) {
       this.tasks.warn("This run has stopped. Rewind it or start over.");
       return;

@@ -37,7 +37,6 @@ export function PlaygroundOffer({ exercise, code }: { exercise: string; code: st
           backLabel="Back to your code"
           onClose={() => setExcerpt(null)}
         >
-          <p>Click a server to crash it or cut it off.</p>
           <div class="cl-stage cl-raft_lab">
             <RaftLab payload={{ excerpt, drafts: [exercise] }} />
           </div>

@@ -1,7 +1,8 @@
 /*
  * The Raft playground: a cluster that keeps running while the reader interferes with it.
  *
- * This file only lays out the parts. They share one `LiveRun`, which has all the state.
+ * This file only lays out the parts. They share one `LiveRun`, and the reader's `Progress` through
+ * the missions, which outlasts it.
  */
 
 import { useRef } from "preact/hooks";
@@ -15,12 +16,15 @@ import { Cluster } from "./cluster.tsx";
 import { Code } from "./code.tsx";
 import { Playback, Settings } from "./controls.tsx";
 import { useLiveRun } from "./live_run.ts";
-import { Missions, Story } from "./story.tsx";
+import { Missions } from "./missions.tsx";
+import { useProgress } from "./progress.ts";
+import { Story } from "./story.tsx";
 import type { RaftLabPayload } from "./types.ts";
 
 export function RaftLab({ payload }: WidgetProps<RaftLabPayload>) {
   const ref = useRef<HTMLElement>(null);
   const live = useLiveRun(ref, payload);
+  const progress = useProgress(live.notes.value);
   const counterexample = live.counterexample.value;
   const { own } = live.excerpt.value.spec;
   useDraftSync();
@@ -35,13 +39,15 @@ export function RaftLab({ payload }: WidgetProps<RaftLabPayload>) {
         tabindex={-1}
         {...SUPPRESS_SHORTCUTS}
       >
-        <Missions live={live} />
+        <Missions live={live} done={progress.done} />
         <Cluster live={live} />
-        <div class="cl-playback">
-          <Story live={live} />
-          <Playback live={live} />
+        <div class="cl-footer">
+          <div class="cl-playback">
+            <Story live={live} />
+            <Playback live={live} />
+          </div>
+          <Settings live={live} draft={findDraft(payload.drafts)} progress={progress} />
         </div>
-        <Settings live={live} draft={findDraft(payload.drafts)} />
         {own && <Code live={live} />}
       </section>
       {counterexample && (

@@ -40,19 +40,21 @@ MISSIONS: list[Mission] = [
     {
         "id": "two-leaders",
         "title": "Get two leaders at once",
-        "hint": "A leader steps down only when it hears of a later term. Cut it off and wait.",
+        "hint": "A leader steps down only when it hears of a later term. Cut it off, and wait for the others to "
+        "elect a new one. That takes a majority, so restart any that have crashed.",
     },
     {
         "id": "overwritten",
         "title": "Get an entry overwritten",
-        "hint": "Cut off the leader and send it a command. Wait for a new leader and send that one a command too. "
-        "Then reconnect the old leader.",
+        "hint": "Get two leaders, as in mission 2. Click each of them and send it a command. Then reconnect the old "
+        "leader, and wait.",
     },
     {
         "id": "lost",
         "title": "Lose a committed entry",
-        "hint": "Turn off “Check the candidate's log”. Crash a follower and commit a command without it. Pause, "
-        "restart that follower and make it time out. Press Play, and send a command once it leads.",
+        "hint": "In the menu at the bottom, turn off “Check the candidate's log”. Once there's a leader, crash a "
+        "follower and commit a command without it. Pause, restart that follower and make it time out. Press Play, and "
+        "send a command once it leads.",
     },
 ]
 
