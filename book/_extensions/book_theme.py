@@ -63,7 +63,7 @@ EAGER_SVG = re.compile(r'<img (?![^<>]*loading=)([^<>]*)src="data:image/svg\+xml
 
 
 def apply_title(app, config):
-    """Use ``title`` from ``_config.yml`` in the sidebar, the front page's header and the previews of links."""
+    """Use ``title`` from ``_config.yml`` in the sidebar, the header and the previews of links."""
     config.project = config.html_title
     logo = config.html_theme_options.setdefault("logo", {})
     logo.setdefault("text", config.html_title)

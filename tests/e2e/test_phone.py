@@ -61,6 +61,17 @@ def test_header_leaves_on_the_way_down_and_returns_on_the_way_up(open_page):
     expect(page.get_by_role("link", name="JupyterLite")).to_be_in_viewport(ratio=0.99)
 
 
+@pytest.mark.parametrize("address", ["intro.html", "voting.html", "raft_playground.html"])
+def test_header_has_the_book_s_name_beside_its_buttons(open_page, address):
+    page = open_page(address, {"width": 320, "height": 640})
+    name = page.locator(".bd-header-article").get_by_text("Consensus Lab")
+    expect(name).to_be_in_viewport(ratio=1)
+    assert name.evaluate("name => name.scrollWidth <= name.clientWidth")
+    expect(page.locator(".article-header-buttons")).to_be_in_viewport(ratio=1)
+    page.set_viewport_size(LAPTOP)
+    expect(name).to_be_visible(visible=address == "intro.html")  # The other pages have it in the sidebar.
+
+
 def test_link_shows_the_whole_figure_under_its_title_and_the_book_s_name(open_page):
     page = open_page("replication.html#figure=raft-survives-a-partition&step=2", SMALL_PHONE)
 
