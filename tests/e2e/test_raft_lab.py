@@ -14,8 +14,8 @@ from tests.browser import load_page
 from tests.e2e.figures import PAGE_HEADER
 from tests.e2e.film import FPS, follow_messages, record
 from tests.e2e.games import SLOW_PYTHON, busy_python, slow_click
+from tests.e2e.raft_lab import A, B, C, D, E, act, choose, get_server, open_menu, press, read_data, settle, skip
 
-A, B, C, D, E = range(5)
 # The messages whose dot is on the other side of the fence from their sender.
 LIST_FENCE_JUMPERS = """() => {
     const fence = document.querySelector(".fence :is(path, rect)");
@@ -45,50 +45,6 @@ def lab():
 def open_lab(show, lab):
     """Return a function that mounts the playground, paused unless motion is allowed."""
     return lambda **options: show(lab, **{"reduced_motion": "reduce", **options})
-
-
-def settle(page):
-    page.locator('.cl-playground:not([aria-busy="true"])').wait_for()
-
-
-def press(page, name):
-    page.get_by_role("button", name=name, exact=True).click()
-    settle(page)
-
-
-def choose(page, name, label):
-    page.get_by_label(name, exact=True).select_option(label=label)
-    settle(page)
-
-
-def get_server(page, node):
-    return page.locator(f'.node[data-node="{node}"] .name')
-
-
-def open_menu(page, node):
-    get_server(page, node).click()
-    page.locator(".cl-popup").wait_for()
-
-
-def act(page, node, name):
-    open_menu(page, node)
-    press(page, name)
-
-
-def skip(page, duration):
-    """Let simulated time pass without waiting for the animation."""
-    page.get_by_role("slider").evaluate(
-        """(slider, duration) => {
-            slider.value = slider.max = slider.valueAsNumber + duration;
-            slider.dispatchEvent(new Event("input"));
-        }""",
-        duration,
-    )
-    settle(page)
-
-
-def read_data(page, selector, name):
-    return set(page.locator(selector).evaluate_all("(all, name) => all.map(e => e.dataset[name])", name))
 
 
 def test_opens_with_a_leader_a_committed_entry_and_no_mission_done(open_lab):
@@ -140,10 +96,11 @@ def test_front_page_leads_to_a_second_leader_while_python_loads(new_page, site, 
     load_page(page, f"{site}/book/intro.html")
     with page.context.expect_event("request", lambda request: request.url.endswith("pyodide.mjs")):
         page.get_by_role("link", name="Crash a Raft leader").tap()
-    for part in ".cl-picture", ".cl-notes", ".cl-toggle", ".cl-primary":
+    for part in ".cl-missions", ".cl-picture", ".cl-notes", ".cl-instruction", ".cl-toggle", ".cl-primary":
         expect(page.locator(part)).to_be_in_viewport(ratio=1)
     get_server(page, A).tap()
     page.get_by_role("button", name="Crash", exact=True).tap()
+    expect(page.locator(".cl-instruction")).to_have_count(0)
     page.get_by_role("button", name="Play", exact=True).tap()
     expect(page.get_by_text("B is elected leader of term 2.")).to_be_in_viewport(ratio=1)
     page.get_by_role("button", name="Send a command").tap()
@@ -222,23 +179,6 @@ def test_missions_two_leaders_and_overwritten_entry(open_lab):
     skip(page, 15)
     assert read_data(page, "[data-done]", "mission") == {"two-leaders", "overwritten"}
     assert not page.locator(".cl-violation").inner_text()
-
-
-@pytest.mark.slow
-def test_mission_lost_entry(open_lab):
-    page = open_lab()
-    choose(page, "Rule turned off", "Check the candidate's log")
-    skip(page, 12)
-    act(page, E, "Crash")
-    press(page, "Send a command")
-    skip(page, 10)
-    act(page, E, "Restart")
-    act(page, E, "Time out now")
-    skip(page, 6)
-    press(page, "Send a command")
-    skip(page, 6)
-    assert "lost" in read_data(page, "[data-done]", "mission")
-    assert "Leader completeness is violated" in page.locator(".cl-violation").inner_text()
 
 
 @pytest.mark.parametrize("seed", [0, pytest.param(1, marks=pytest.mark.slow), pytest.param(2, marks=pytest.mark.slow)])

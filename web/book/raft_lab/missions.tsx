@@ -16,15 +16,17 @@ export function Missions({ live, done }: { live: LiveRun; done: Progress["done"]
   const open = missions.find(({ id }) => id === openId);
   const next = missions.find(({ id }) => !done[id]);
   const isFinished = !next && !spec.own; // The reader's own Raft lacks the last mission.
+  const isAtStart = missions.every(({ id }) => !done[id]);
 
-  // The last mission takes the reader to the menu of rules, which may scroll this row out of view.
-  const wasFinished = useRef(isFinished);
+  // The last mission and a reset both use the settings, from where this row may be out of view.
+  const shown = useRef(done);
   useLayoutEffect(() => {
-    if (isFinished === wasFinished.current) return;
-    wasFinished.current = isFinished;
-    if (openId) setOpenId(null);
-    if (isFinished) requestAnimationFrame(() => ref.current?.scrollIntoView({ block: "nearest" }));
-  }, [isFinished]);
+    if (done === shown.current) return;
+    shown.current = done;
+    if (!isFinished && !isAtStart) return;
+    setOpenId(null);
+    requestAnimationFrame(() => ref.current?.scrollIntoView({ block: "nearest" }));
+  }, [done]);
 
   function renderButton(mission: Mission, index: number) {
     const { id, title } = mission;

@@ -52,9 +52,9 @@ MISSIONS: list[Mission] = [
     {
         "id": "lost",
         "title": "Lose a committed entry",
-        "hint": "In the menu at the bottom, turn off “Check the candidate's log”. Once there's a leader, crash a "
-        "follower and commit a command without it. Pause, restart that follower and make it time out. Press Play, and "
-        "send a command once it leads.",
+        "hint": "Set “Rule turned off” to “Check the candidate's log” (on a phone, scroll down). Wait for a leader, "
+        "crash a follower and commit a command without it. Pause, restart that follower and make it time out. Press "
+        "Play, and send a command once it leads.",
     },
 ]
 
