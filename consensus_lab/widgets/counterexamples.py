@@ -39,9 +39,7 @@ def build_report_entries(report: Report) -> list[ReportEntry]:
     entries = []
     for number, (name, run) in enumerate(report.counterexamples.items(), 1):
         title = f"{quote_property(name)} is violated"
-        # Keying by name removes duplicates. The run's own property replaces a default one of the same name.
-        properties = {prop.name: prop for prop in (*default_properties(run), *run.properties)}
-        scene = explain_run(run, title, tuple(properties.values()))
+        scene = explain_run(run, title, default_properties(run))
         about = f"{capitalize(report[name].reason)}."
         entries.append(ReportEntry(run, build_entry(f"finding-{number}", title, [scene], about)))
     return entries

@@ -69,7 +69,7 @@ def build_scene(
     title : str, optional
         Defaults to the protocol's name.
     properties : iterable of Property, optional
-        The properties to check. Defaults to those of consensus, or of Raft for a Raft protocol.
+        The properties to check. Defaults to the run's own, and those of consensus or of Raft.
     manual_steps : collection of int
         The steps that the user chose.
     fork : int
@@ -156,24 +156,22 @@ def _collect(parts: Iterable[T], max_size: int | None) -> list[T]:
 
 
 def default_properties(run: Run) -> tuple[Property, ...]:
-    """Return the properties to display for a run.
+    """Return the properties to display for a run: its own, such as the one that a counterexample violates, and more.
 
     The consensus properties apply unless every class has ``decides = False``, but Termination only if some method calls
-    ``decide``, or the run is a counterexample to it. Raft also uses its own safety properties, and Raft with clients
-    uses only those.
+    ``decide``. Raft also uses its own safety properties, and Raft with clients uses only those.
     """
     system = run.system
+    usual = CONSENSUS if _has_decider(system) else ()
+    if not can_decide(system):
+        usual = tuple(prop for prop in usual if not isinstance(prop, Termination))
+    if any(map(is_raft, system.classes)):
+        has_clients = any(cls.client for cls in system.classes)
+        usual = FIGURE_3 if has_clients else (*FIGURE_3, *usual)
     # `Run.properties` defaults to the CONSENSUS tuple itself, so any other object means that the run's creator chose
-    # the properties, as the checker does for a counterexample.
+    # the properties. Each replaces a usual one of the same name.
     own = () if run.properties is CONSENSUS else run.properties
-    consensus = CONSENSUS if _has_decider(system) else ()
-    if not can_decide(system) and not any(isinstance(prop, Termination) for prop in own):
-        consensus = tuple(prop for prop in consensus if not isinstance(prop, Termination))
-    if not any(map(is_raft, system.classes)):
-        return consensus
-    if any(cls.client for cls in system.classes):
-        return tuple(FIGURE_3)
-    return (*FIGURE_3, *consensus)
+    return tuple({prop.name: prop for prop in (*usual, *own)}.values())
 
 
 def _has_decider(system: System) -> bool:

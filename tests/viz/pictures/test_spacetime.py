@@ -9,7 +9,7 @@ from matplotlib import pyplot
 from matplotlib.colors import to_hex
 from matplotlib.figure import Figure
 
-from consensus_lab import Drop, Message, Node, ProtocolError, Run, Script, System, simulate
+from consensus_lab import Drop, Message, Node, ProtocolError, Run, Script, System, explore, fuzz, never, simulate, verdict
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.viz import color, plot_run
 from tests.widgets.schedules import runs
@@ -76,6 +76,38 @@ def test_only_a_delivered_message_reaches_its_receiver():
 def test_deliveries_and_violations_are_labeled_at_their_steps():
     labels = {text.get_text(): text.xy[0] for text in plot(build_eventful_run()).texts if not text.arrow_patch}
     assert labels == {"Tell": 2, "Agreement violated": 5, "Validity violated": 5}
+
+
+VOTE = System(MajorityVote, 3, {A: "red", B: "blue"})
+AVOIDS_BLUE = never(lambda c: c[C].vote == "blue", name="C avoids blue")
+
+
+def find_label(ax, text):
+    [step] = [label.xy[0] for label in ax.texts if label.get_text() == text]
+    return step
+
+
+@pytest.mark.parametrize(
+    "check",
+    [
+        explore,
+        fuzz,
+        pytest.param(lambda _, **options: verdict(MajorityVote, 3, crashes=0, **options), marks=pytest.mark.ci, id="verdict"),
+    ],
+)
+def test_counterexample_to_a_users_property_is_marked(check):
+    run = check(VOTE, properties=[AVOIDS_BLUE]).results[AVOIDS_BLUE.name].run
+    assert find_label(plot(run), "C avoids blue violated") == len(run)
+
+
+def test_run_that_has_no_properties_of_its_own_is_checked_for_those_given():
+    run = simulate(System(MajorityVote, 3, {B: "blue"}))
+    step = next(step for step, c in enumerate(run.configurations) if c[C].vote == "blue")
+    for each in run, Run.from_json(run.to_json()):
+        ax = plot_run(each, Figure().add_subplot(), properties=[AVOIDS_BLUE])
+        assert find_label(ax, "C avoids blue violated") == step
+    with pytest.raises(ProtocolError, match="properties"):
+        plot_run(run, properties=AVOIDS_BLUE)
 
 
 def test_new_figure_is_created_only_without_axes():
