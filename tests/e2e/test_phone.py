@@ -3,6 +3,10 @@
 import pytest
 from playwright.sync_api import expect
 
+from consensus_book.chapters.replication.raft_bugs import VotesBlindly
+from consensus_book.chapters.replication.raft_scenarios import SCENARIOS
+from consensus_lab.protocols.raft.history import with_history
+from consensus_lab.widgets import Figure
 from tests.browser import load_page, scroll_to_widget
 from tests.e2e.legibility import list_pages
 
@@ -117,3 +121,22 @@ def test_check_shows_its_verdict_picture_and_caption(open_page, screen):
     scroll_to_widget(exercise)
     exercise.get_by_role("button", name="Check").click()
     expect_uncovered(page, ".cl-scene .cl-picture", ".cl-scene .cl-narration", ".cl-exercise .cl-result h4")
+    expect(exercise.locator(".cl-narration > [aria-live]")).to_contain_text(" It ")  # Only a full caption has that.
+
+
+def test_long_caption_of_a_counterexample_scrolls(show):
+    run = SCENARIOS[VotesBlindly](with_history(VotesBlindly))
+    page = show(Figure(run), **SMALL_PHONE, reduced_motion="reduce")
+    caption = page.locator(".cl-narration > [aria-live]")
+    expect(caption).to_contain_text("cancels its timer")
+    assert page.locator(".cl-fig").bounding_box()["height"] <= SMALL_PHONE["height"]
+    for _ in range(2):
+        expect(caption).to_have_attribute("tabindex", "0")
+        expect(caption).to_have_js_property("scrollTop", 0)
+        caption.hover()
+        page.mouse.wheel(0, 500)
+        expect(caption).not_to_have_js_property("scrollTop", 0)
+        caption.press("ArrowLeft")
+        expect(caption).not_to_contain_text("is violated")
+        page.keyboard.press("ArrowRight")
+        expect(caption).to_contain_text("is violated")

@@ -292,14 +292,8 @@ def _encode_run(run: Run, manual_steps: Collection[int]) -> RunJson:
 
 
 def _encode_messages(view_model: RunViewModel) -> Iterator[MessageRow]:
-    run = view_model.run
-    sends = set()
-    for record in run.message_records:
-        is_copied = record.sent > 0 and isinstance(run.events[record.sent - 1], Duplicate)
-        # A lossy network may deliver one send several times, and each delivery has a record.
-        is_redelivered = run.system.network.is_lossy and (record.envelope, record.sent) in sends
-        yield _encode_message(view_model, record, is_copied or is_redelivered)
-        sends.add((record.envelope, record.sent))
+    for index, record in enumerate(view_model.run.message_records):
+        yield _encode_message(view_model, record, index in view_model.duplicates)
 
 
 def _encode_message(view_model: RunViewModel, record: MessageRecord, is_duplicate: bool) -> MessageRow:

@@ -148,7 +148,7 @@ class Step(StepSubject, StepSummary, StepTrace):
     node: int  # where it happens; for a message, the receiver
     text: str  # its entry in the list of events
     caption: str
-    story: NotRequired[str]  # a shorter caption, for figures
+    story: NotRequired[str]  # a shorter caption, for runs that aren't counterexamples
     stopped: NotRequired[Stopped]  # if a delivery has no effect, or is answered with a refusal
     set: NotRequired[dict[str, NodeState]]  # by node ID, each node that changed, with only the fields that changed
     by: NotRequired[Literal["reader"]]  # if the user chose this step

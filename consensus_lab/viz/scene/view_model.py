@@ -12,7 +12,7 @@ Use `RunViewModel.print_field` for a value from a configuration or a message. It
 from collections.abc import Callable, Collection, Iterator
 from typing import Any, TypeVar
 
-from consensus_lab.model.events import Deliver, Event, Propose, describe
+from consensus_lab.model.events import Deliver, Duplicate, Event, Propose, describe
 from consensus_lab.model.messages import Message
 from consensus_lab.model.run import Run
 from consensus_lab.model.values import Value
@@ -44,6 +44,8 @@ class RunViewModel:
         The default value of each field, by class and then by name.
     labels : ValueLabels
         The labels and colors of the proposed and decided values.
+    duplicates : set of int
+        The indices in `Run.message_records` of the copies that the network made.
     """
 
     def __init__(self, run: Run) -> None:
@@ -53,6 +55,8 @@ class RunViewModel:
         classes = run.system.classes
         self.defaults = {cls: run.system.default_fields(classes.index(cls)) for cls in dict.fromkeys(classes)}
         self.labels = ValueLabels(run)
+        self.duplicates = set(_find_duplicates(run))
+        self._duplicate_ends = {run.message_records[index].end for index in self.duplicates}
         self._printer = Printer(run, self.names, self.labels.get_indivisible)
         self._crashed = [configuration.crashed for configuration in run.configurations]
         self._live_states = self._track_live_states()
@@ -139,6 +143,10 @@ class RunViewModel:
         if self.has_changed(step) or reaction.sent or reaction.timer_updates:
             return None
         return "ignored"
+
+    def is_duplicate(self, step: int) -> bool:
+        """Return whether the message that `step` delivers is a copy that the network made."""
+        return step in self._duplicate_ends
 
     def has_changed(self, step: int) -> bool:
         """Return whether `step` changes the state of its node."""
@@ -236,6 +244,17 @@ class RunViewModel:
         nodes = [node for node, other in enumerate(self.system.classes) if other is cls]
         states = [self.get_state(step, node) for step, node in iter_node_steps(self.run, nodes)]
         return AppearanceRules(self.defaults[cls], states, self.labels, self.system.n)
+
+
+def _find_duplicates(run: Run) -> Iterator[int]:
+    sends = set()
+    for index, record in enumerate(run.message_records):
+        is_copied = record.sent > 0 and isinstance(run.events[record.sent - 1], Duplicate)
+        # A lossy network may deliver one send several times, and each delivery has a record.
+        is_redelivered = run.system.network.is_lossy and (record.envelope, record.sent) in sends
+        if is_copied or is_redelivered:
+            yield index
+        sends.add((record.envelope, record.sent))
 
 
 def _is_refusal(reply: Message) -> bool:

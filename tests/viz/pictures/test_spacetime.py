@@ -9,7 +9,20 @@ from matplotlib import pyplot
 from matplotlib.colors import to_hex
 from matplotlib.figure import Figure
 
-from consensus_lab import Drop, Message, Node, ProtocolError, Run, Script, System, explore, fuzz, never, simulate, verdict
+from consensus_lab import (
+    Drop,
+    Message,
+    Node,
+    ProtocolError,
+    Run,
+    Script,
+    System,
+    explore,
+    fuzz,
+    never,
+    simulate,
+    verdict,
+)
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.viz import color, plot_run
 from tests.widgets.schedules import runs
@@ -92,12 +105,14 @@ def find_label(ax, text):
     [
         explore,
         fuzz,
-        pytest.param(lambda _, **options: verdict(MajorityVote, 3, crashes=0, **options), marks=pytest.mark.ci, id="verdict"),
+        pytest.param(
+            lambda _, **options: verdict(MajorityVote, 3, crashes=0, **options), marks=pytest.mark.ci, id="verdict"
+        ),
     ],
 )
 def test_counterexample_to_a_users_property_is_marked(check):
     run = check(VOTE, properties=[AVOIDS_BLUE]).results[AVOIDS_BLUE.name].run
-    assert find_label(plot(run), "C avoids blue violated") == len(run)
+    assert find_label(plot(run), "“C avoids blue” violated") == len(run)
 
 
 def test_run_that_has_no_properties_of_its_own_is_checked_for_those_given():
@@ -105,7 +120,7 @@ def test_run_that_has_no_properties_of_its_own_is_checked_for_those_given():
     step = next(step for step, c in enumerate(run.configurations) if c[C].vote == "blue")
     for each in run, Run.from_json(run.to_json()):
         ax = plot_run(each, Figure().add_subplot(), properties=[AVOIDS_BLUE])
-        assert find_label(ax, "C avoids blue violated") == step
+        assert find_label(ax, "“C avoids blue” violated") == step
     with pytest.raises(ProtocolError, match="properties"):
         plot_run(run, properties=AVOIDS_BLUE)
 

@@ -39,10 +39,12 @@ def test_given_name_is_quoted_in_the_banner_and_the_captions(name):
     assert f"“{name}” is violated" in scene["ending"] and f"“{name}” is violated" in scene["steps"][-1]["caption"]
 
 
-@pytest.mark.parametrize("length", [9, 16])
-def test_short_counterexample_captions_every_step(length):
-    steps, captions = zip(*build_counterexample(length, "P")["moments"])
-    assert steps == tuple(range(length + 1)) and captions[-1].startswith(("A hears", "B hears"))
+@pytest.mark.parametrize("length", [9, 40, 41])
+def test_counterexample_has_full_captions_and_if_short_one_for_every_step(length):
+    scene = build_counterexample(length, "P")
+    moments = dict(scene["moments"])
+    assert (len(moments) == length + 1) == (length <= 40)
+    assert all(text.endswith(scene["steps"][step - 1]["caption"]) for step, text in moments.items() if step)
 
 
 @pytest.mark.parametrize(

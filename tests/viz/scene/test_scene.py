@@ -74,7 +74,7 @@ def test_tie_break_captions():
     captions, data = list_captions(run), build_scene(run)
     agreement = data["properties"][0]
     assert agreement["sign"] == "ne" and "But A and D decided red." in captions[agreement["violated"] - 1]
-    assert any(caption.endswith("to votes and sets its timer “tie”.") for caption in captions)
+    assert any(caption.endswith("to votes and starts its timer “tie”.") for caption in captions)
     assert any("’s timer “tie” goes off. It decides blue." in caption for caption in captions)
     assert any(caption.startswith("The network loses ") for caption in captions)
     timers = [

@@ -34,7 +34,7 @@ const PLAYGROUND_SECONDS = 10; // The form can change this.
 const EXERCISE_SECONDS = 30; // A correct solution must pass on slow machines too.
 
 /** A result, and the code that it is for. */
-export type Checked = CheckResult & { code: string };
+export type Checked = CheckResult & { code: string; isSuggested?: boolean };
 /** Step k of one of a result's runs. */
 type Position = { checked: Checked; run: Run; k: number };
 type Model = ReturnType<typeof createModel>;
@@ -96,7 +96,7 @@ export function createModel(payload: ExercisePayload, tasks: Tasks, start?: stri
     // A suggested edit comes with its result, which holds until the reader changes the code.
     const { result, code } = chosen;
     const isUnchanged = code === draft.peek().text.peek();
-    checked.value = result && isUnchanged ? { ...result, code } : null;
+    checked.value = result && isUnchanged ? { ...result, code, isSuggested: true } : null;
     system.value = { ...system.peek(), ...chosen.system };
   }
   const firstName = start ?? lastChoice.read().name;

@@ -1,7 +1,7 @@
 /* The sentence under a picture. */
 
 import type { ComponentChildren } from "preact";
-import { useMemo } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { clip } from "../shared/text.ts";
 
 /**
@@ -24,9 +24,17 @@ export function Caption({ text, texts, isPlaying, children }: Props) {
     () => texts.toSorted((a, b) => b.length - a.length).slice(0, PLACEHOLDERS),
     [texts],
   );
+  const ref = useRef<HTMLDivElement>(null);
+  // A caption that scrolls starts at its top, and is a tab stop so that the keyboard can scroll it.
+  useLayoutEffect(() => {
+    const element = ref.current!;
+    element.scrollTop = 0;
+    if (element.scrollHeight > element.clientHeight) element.tabIndex = 0;
+    else if (element.hasAttribute("tabindex")) element.tabIndex = -1;
+  }, [text]);
   return (
     <div class="cl-narration cl-stack">
-      <div aria-live={isPlaying ? "off" : "polite"}>
+      <div ref={ref} aria-live={isPlaying ? "off" : "polite"}>
         <span>{clip(text)}</span>
         {children}
       </div>

@@ -55,7 +55,7 @@ interface StepOf<Kind extends string, MessageId extends number | undefined = und
   effect?: string;
   mark: string;
   caption: string;
-  /** A shorter caption, for figures. */
+  /** A shorter caption, for runs that aren't counterexamples. */
   story?: string;
   stopped?: "ignored" | "rejected";
   /** The new state of each node that changed, with only the fields that changed. */

@@ -1,13 +1,14 @@
-"""Write the full caption of each step of a run, which Explore and the editor show.
+"""Write the full caption of each step of a run, which counterexamples, Explore and the editor show.
 
-A caption says what arrived, which fields changed, and what was decided and sent: "B receives Prepare 1A from A. It sets
-promised to 1A and sends Promise 1A none to A." Figures show a shorter one; see `short`.
+A caption says what arrived, which fields changed, what was decided and sent, and which timers were set or canceled: "B
+receives Prepare 1A from A. It sets promised to 1A and sends Promise 1A none to A." Any of these may be the cause of a
+bug, so it doesn't choose among them. Figures of other runs show a shorter one; see `short`.
 """
 
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Restart
+from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Restart, Timeout
 from consensus_lab.model.values.snapshots import freeze, strict_equal
 from consensus_lab.model.values.text import capitalize, show
 from consensus_lab.viz.scene.captions.step_phrases import (
@@ -56,13 +57,14 @@ class Narrator:
         name = self._names[event.node]
         if self._run.configurations[step - 1].failure(event.node):
             return Caption(label, f"{name} has halted and does nothing.")
+        trigger = end_sentence(capitalize(describe_trigger(self._view_model, step)))
         if failure := self._run.configurations[step].failure(event.node):
-            sentences = [f"{label}: {name} {failure}.", *self._describe_output(step)]
+            sentences = [trigger, f"{capitalize(name)} {failure}.", *self._describe_output(step)]
             return Caption(label, " ".join(sentences), effect="fails")
 
         actions = share_verbs(self._describe_actions(step, event))
         sentences = [
-            end_sentence(capitalize(describe_trigger(self._view_model, step))),
+            trigger,
             f"It {join_phrases(actions)}." if actions else "Nothing changes.",
             *self._describe_output(step),
             *describe_verdicts(self._view_model, self._verdicts, step),
@@ -106,16 +108,11 @@ class Narrator:
             yield from self._describe_recovery(step, event.node)
         for choice in getattr(event, "choices", ()):
             yield f"draws {show(round(choice, 6) if type(choice) is float else choice)}"
-        changes = describe_changes(view_model, step)
-        yield from changes
+        yield from describe_changes(view_model, step)
         if view_model.get_decisions(step, event.node) != view_model.get_decisions(step - 1, event.node):
             yield f"decides {format_decision(view_model, step)}"
-        if self._run.reaction(step).sent:
-            yield from self._describe_sends(step)
-        else:
-            # Timers are mentioned only if the node sends nothing, and restarting or stopping one only if no change to a
-            # field was described either.
-            yield from self._describe_timers(step, event.node, only_new=bool(changes))
+        yield from self._describe_sends(step)
+        yield from self._describe_timers(step, event)
 
     def _describe_recovery(self, step: int, node: int) -> Iterator[str]:
         """Describe which state survives a restart and which is lost."""
@@ -150,12 +147,13 @@ class Narrator:
             audience = "everyone" if is_broadcast(self._view_model, names) else join_phrases(names)
             yield f"sends {text} to {audience}"
 
-    def _describe_timers(self, step: int, node: int, only_new: bool) -> Iterator[str]:
-        """Describe the last update to each timer, or with `only_new`, only those that start one that wasn't running."""
-        running = self._run.configurations[step - 1].timers(node)
+    def _describe_timers(self, step: int, event: Event) -> Iterator[str]:
+        """Describe the last update to each timer, unless it cancels one that wasn't running."""
+        running = self._run.configurations[step - 1].timers(event.node)
         last_updates = {freeze(timer): (timer, delay) for timer, delay in self._run.reaction(step).timer_updates}
         for timer, delay in last_updates.values():
-            is_new = delay and timer not in running
-            if is_new or not only_new:
-                verb = "sets" if delay else "stops"
-                yield f"{verb} its timer “{show(timer)}”"
+            has_fired = isinstance(event, Timeout) and event.name == timer
+            if timer in running and not has_fired:
+                yield f"{'cancels' if delay is None else 'resets'} its timer “{show(timer)}”"
+            elif delay is not None:
+                yield f"starts its timer “{show(timer)}”"

@@ -1,6 +1,7 @@
 """Choose the few steps at which a run without narration pauses, and caption them.
 
-A short run pauses at every step, so what follows is about longer ones.
+A counterexample gets full captions, and any other run gets short ones. A short run pauses at every step, so what
+follows is about longer ones.
 
 Some steps are always kept, such as the opening proposals, the first decision and the end. The others are ranked by what
 they do, and chosen one at a time. A step loses rank if it repeats a step of the same *kind*, such as another vote for
@@ -23,7 +24,7 @@ from consensus_lab.viz.scene.printing.phrases import count_words, join_phrases
 from consensus_lab.viz.scene.types import MomentRow, Scene, Step
 
 MAX_SHORT_RUN = 8  # steps; such a run pauses at every one
-MAX_SHORT_COUNTEREXAMPLE = 16  # likewise, because any step may be the fatal one
+MAX_SHORT_COUNTEREXAMPLE = 40  # likewise, because any step may be the fatal one
 MAX_MOMENTS = 6  # besides the start; a counterexample gets one more
 MAX_MOMENTS_BEFORE_FORK = 4  # unless more steps than that are essential
 MAX_WORDS = 17  # A caption mentions earlier steps only within this length.
@@ -77,7 +78,9 @@ def choose_key_moments(scene: Scene, fork: int = 0) -> list[MomentRow]:
 def narrate_moment(scene: Scene, since: int, number: int) -> str:
     """Return the automatic caption of a moment at step `number`, which follows one at step `since`.
 
-    The caption is the step's story (see `short`), preceded by a summary of as many of the latest skipped steps as fit
+    In a counterexample, that is the step's full caption, which at the last step is followed by the run's ending.
+
+    Otherwise it is the step's story (see `short`), preceded by a summary of as many of the latest skipped steps as fit
     in `MAX_WORDS`. At the last step it is the run's ending. The story precedes that only if no step was skipped, and in
     a long run only if both fit.
     """
@@ -86,17 +89,19 @@ def narrate_moment(scene: Scene, since: int, number: int) -> str:
     steps = scene["steps"]
     step = steps[number - 1]
     skipped = steps[since : number - 1]
-    story = step.get("story", step["caption"])
-    if number == find_late_delivery(scene):
-        story = story.replace(" hears ", " finally hears ", 1)
+    is_full = _is_counterexample(scene)
+    story = step["caption"] if is_full else step.get("story", step["caption"])
     if number == len(steps):
         ending = scene.get("ending") or ""
-        has_failed = step.get("effect") == "fails"  # Then the ending gives the error.
+        has_failed = step.get("effect") == "fails"  # Then the caption and the ending both give the error.
+        if is_full:
+            return story if has_failed or ending in story else f"{story} {ending}"
         has_room = _is_short(scene) or count_words(story) + count_words(ending) <= MAX_WORDS
         return f"{story} {ending}" if number == since + 1 and has_room and not has_failed else ending
     for verdict in scene["properties"]:
-        if verdict["violated"] == number:
-            return f"{story} {quote_property(verdict['name'], humanize=True)} is violated."
+        violation = f"{quote_property(verdict['name'], humanize=True)} is violated"
+        if verdict["violated"] == number and violation not in story:
+            return f"{story} {violation}."
     if skipped and all(each["kind"] == "propose" for each in [*skipped, step]):
         return " ".join(_summarize(scene, [*skipped, step]))
     for sentence in reversed(_summarize(scene, skipped)):
@@ -106,10 +111,17 @@ def narrate_moment(scene: Scene, since: int, number: int) -> str:
     return story
 
 
+def _is_counterexample(scene: Scene) -> bool:
+    """Return whether a run violates a property, unless it is a reader's fork or a simulation that only gets stuck."""
+    violated = {verdict["name"] for verdict in scene["properties"] if verdict["violated"] is not None}
+    if scene["seed"] is not None:
+        violated.discard("Termination")
+    return bool(violated) and not any("by" in step for step in scene["steps"])
+
+
 def _is_short(scene: Scene) -> bool:
     """Return whether a run is short enough to caption every step."""
-    is_counterexample = any(verdict["violated"] is not None for verdict in scene["properties"])
-    return len(scene["steps"]) <= (MAX_SHORT_COUNTEREXAMPLE if is_counterexample else MAX_SHORT_RUN)
+    return len(scene["steps"]) <= (MAX_SHORT_COUNTEREXAMPLE if _is_counterexample(scene) else MAX_SHORT_RUN)
 
 
 def _choose_steps(scene: Scene, part: range, limit: int) -> list[int]:

@@ -1,7 +1,7 @@
-"""Tell the *story* of a step: the short caption that figures use.
+"""Tell the *story* of a step: the short caption for a figure of a run that isn't a counterexample.
 
 A figure's cards already show the state, so a story says only who heard what, and what it did: "B hears Prepare 1A from
-A and replies with Promise." Explore and a large editor show the full caption instead; see `full`.
+A and replies with Promise." Counterexamples and Explore show the full caption instead; see `full`.
 """
 
 from collections.abc import Iterator
@@ -48,6 +48,8 @@ def _tell_trigger(view_model: RunViewModel, step: int, event: Event) -> str:
             return f"{name} times out"
         case Deliver(envelope) if envelope.sender != envelope.receiver:
             message = _name_message(view_model, envelope.message)
+            if view_model.is_duplicate(step):
+                message = f"a duplicate of {message}"
             return f"{name} hears {message} from {view_model.names[envelope.sender]}"
     return describe_trigger(view_model, step)
 

@@ -1,17 +1,17 @@
 """Phrases about one step that both its full caption (see `full`) and its story (see `short`) use."""
 
-from collections.abc import Sized
+from collections.abc import Iterator, Sized
 from typing import NamedTuple
 
 from consensus_lab.model.events import Deliver, Propose, Restart, Timeout
 from consensus_lab.model.values import Value
 from consensus_lab.model.values.text import show
+from consensus_lab.protocols.raft.history import has_history
 from consensus_lab.viz.scene.printing.chips import NONE, list_parts, to_text
 from consensus_lab.viz.scene.printing.phrases import abbreviate, get_field_verbs
+from consensus_lab.viz.scene.printing.printer import MAX_ITEMS
 from consensus_lab.viz.scene.types import Chips, Mark
 from consensus_lab.viz.scene.view_model import RunViewModel
-
-MAX_CHANGES = 3  # a caption names at most this many fields
 
 
 class Summary(NamedTuple):
@@ -57,7 +57,11 @@ def describe_trigger(view_model: RunViewModel, step: int) -> str:
             sender = view_model.names[envelope.sender]
             if not view_model.is_up(step, envelope.sender):
                 sender += ", which has crashed"
-            if quotation := view_model.quote_message(envelope.message):
+            quotation = view_model.quote_message(envelope.message)
+            if view_model.is_duplicate(step):
+                message = quotation or view_model.format_message(envelope.message)
+                return f"{name} receives a duplicate of {message} from {sender}"
+            if quotation:
                 return f"{name} hears from {sender}: {quotation}"
             return f"{name} receives {view_model.format_message(envelope.message)} from {sender}"
     return view_model.describe_event(event)
@@ -68,32 +72,26 @@ def is_broadcast(view_model: RunViewModel, receivers: Sized) -> bool:
     return len(receivers) == view_model.system.n - 1 and len(receivers) > 1
 
 
-def describe_changes(view_model: RunViewModel, step: int) -> list[str]:
-    """Return a verb phrase for each of the first `MAX_CHANGES` fields that a step changes.
-
-    If the role or any of the class's ``card_fields`` changes, the other fields are left out.
-    """
+def describe_changes(view_model: RunViewModel, step: int) -> Iterator[str]:
+    """Yield a verb phrase for each field that a step changes, apart from those that `with_history` adds."""
     node = view_model.run.events[step - 1].node
     before, after = view_model.run.configurations[step - 1 : step + 1]
     new_fields = view_model.get_fields(step, node)
     # A restarting node begins from its durable state, not from its state before the crash.
     old_fields = view_model.get_fields(step - 1, node) if view_model.is_up(step - 1, node) else before.fields(node)
-    changes = {}
     for name in after.list_changed_fields(before, node):
+        if name.startswith("history_") and has_history(view_model.system.classes[node]):
+            continue
         if phrase := _describe_change(view_model, name, old_fields.get(name), new_fields.get(name)):
-            changes[name] = phrase
-
-    on_card = ["role", *(view_model.get_card_fields(node) or ())]
-    phrases = [phrase for name, phrase in changes.items() if name in on_card] or list(changes.values())
-    return phrases[:MAX_CHANGES]
+            yield phrase
 
 
 def _describe_change(view_model: RunViewModel, name: str, old: Value, new: Value) -> str | None:
-    """Return a verb phrase for the change of one field, or None if it prints the same as before."""
+    """Return a verb phrase for the change of one field, or None if it prints in full and the same as before."""
     old_chips = view_model.print_field(name, old)
     new_chips = view_model.print_field(name, new)
     if new_chips == old_chips:
-        return None
+        return f"changes {name}" if len(new_chips) > MAX_ITEMS else None
     # Compare the printed items. A chip that is a dict is an unboxed word such as "none" or "3 more", not an item.
     added: Chips = [chip for chip in new_chips if chip not in old_chips and not isinstance(chip, dict)]
     # A tuple is usually one value, such as a (ballot, value) pair. It counts as a collection only if it was empty.
