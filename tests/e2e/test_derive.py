@@ -7,6 +7,7 @@ import pytest
 from playwright.sync_api import expect
 
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS
+from consensus_lab.widgets.compression import pack, unpack
 from tests.book.variables import read_cells
 from tests.browser import load_page
 from tests.e2e.games import SLOW_PYTHON, busy_python, get_button, get_message, get_node
@@ -17,21 +18,38 @@ STEPS = [draft.protocol.__name__ for draft in DRAFTS]
 WINS = ["C", "AC BC", "AC BC CA CB AC BC", "AC CA AC C BC CB BC"]
 
 
+def remove_recording(payload):
+    """Leave in a stored payload what a running notebook would send."""
+    for name in STEPS:
+        details = payload["details"][name]
+        level = unpack(details["level"])
+        del level["start"]["next"]
+        details["level"] = pack(level | {"rematches": []})
+
+
 @pytest.fixture
 def derive(harness):
-    """Return a function that opens the book's stored widget, at a level or with other saved progress."""
+    """Return a function that opens the book's stored widget, at a level or with other saved progress.
+
+    Without a `kernel`, it has its recording and no Python, as on the book's page.
+    """
     [output] = [output for cell in read_cells("derive_paxos") for output in cell.get("outputs", ())]
     [(kind, payload)] = iter_widgets(output["data"]["text/html"])
 
-    def derive(request=PYTHON, at=0, stored=None, **media):
+    def derive(kernel=None, at=0, stored=None, **media):
         harness.emulate(**{"width": 892, "reduced_motion": "reduce", **media})
         stored = stored or json.dumps({"at": at, "reached": at})
         harness.page.evaluate("stored => localStorage.setItem('consensus-lab derive', stored)", stored)
-        page = harness.show(kind, payload, request)
-        page.locator(".cl-draft").wait_for()
+        if kernel:
+            remove_recording(payload)
+        page = harness.show(kind, payload, kernel or "null")
+        page.locator(".cl-draft > *").first.wait_for()
         return page
 
     return derive
+
+
+with_and_without_kernel = pytest.mark.parametrize("kernel", [None, PYTHON], ids=["recorded", "kernel"])
 
 
 def get_caption(page):
@@ -61,11 +79,13 @@ def fix(page, name):
 
 
 @pytest.mark.parametrize(("width", "height"), [(390, 664), pytest.param(1366, 650, marks=pytest.mark.slow)])
-def test_whole_game_fits_the_window_and_plays_with_pyodide(site, new_page, width, height):
+def test_whole_game_fits_the_window_and_needs_no_python(site, new_page, width, height):
     page = new_page(width=width, height=height, reduced_motion="reduce", has_touch=True, save_data=False)
     load_page(page, f"{site}/book/intro.html")
-    with page.expect_worker():  # Python starts before any move.
-        page.get_by_role("link", name="Invent Paxos", exact=True).click()
+    page.get_by_role("link", name="Invent Paxos", exact=True).click()
+    page.wait_for_url("**/derive_paxos.html")
+    urls = []
+    page.on("request", lambda request: urls.append(request.url))
     screen = page.locator(".cl-screen")
     for moves, right in zip(WINS, STEPS[1:]):
         expect(get_node(page, "C")).to_be_visible()
@@ -79,13 +99,14 @@ def test_whole_game_fits_the_window_and_plays_with_pyodide(site, new_page, width
     play(page, "BC AC CB BC")
     expect(get_outcome(page)).to_contain_text("another way")
     get_button(page, "I’m convinced").tap()
+    assert not page.workers and [url for url in urls if re.search("python|pyodide", url)] == []
     page.get_by_role("link", name="Getting to a decision").click()
     expect(page.locator(":target > h2")).to_contain_text("Getting to a decision")
 
 
 @pytest.mark.slow
-def test_can_be_finished_without_python(derive):
-    page = derive("null")
+def test_can_be_finished_by_watching(derive):
+    page = derive()
     for right in STEPS[1:]:
         get_button(page, "Show me").click()
         fix(page, right)
@@ -94,29 +115,29 @@ def test_can_be_finished_without_python(derive):
     expect(page.get_by_role("heading", name="You’ve invented Paxos")).to_be_visible()
 
 
-def test_clicks_wait_for_python_after_the_recorded_opening(derive):
+def test_clicks_wait_for_a_busy_kernel(derive):
     page = derive(SLOW_PYTHON, at=2)
+    play(page, "AC BC")
     with busy_python(page):
-        play(page, "AC BC")
         get_target(page, "CA").click()
         get_target(page, "CB").click()
         expect(page.locator(".cl-note")).to_contain_text("Python")
     expect(page.locator(".msg[aria-label*='Accept 1']")).to_have_count(2)
 
 
-@pytest.mark.parametrize(("python", "voter"), [(PYTHON, "A"), ("null", "C")], ids=["python", "recorded"])
-def test_show_me_finishes_the_reader_s_attack_if_python_answers(derive, python, voter):
-    page = derive(python, at=1)
+@with_and_without_kernel
+def test_show_me_finishes_the_reader_s_attack(derive, kernel):
+    page = derive(kernel, at=1)
     for _ in range(2):
         play(page, "BA")
         get_button(page, "Show me").click()
-        expect(get_outcome(page)).to_contain_text(f"{voter} voted in both ballots")
+        expect(get_outcome(page)).to_contain_text("A voted in both ballots")
         get_button(page, "Start over").click()
 
 
 @pytest.mark.parametrize(("at", "effect"), [(1, "the tie ends"), (2, "B adopted red")])
 def test_shows_the_fix_at_work_where_no_attack_carries_over(derive, at, effect):
-    page = derive("null", at=at)
+    page = derive(at=at)
     get_button(page, "See the fix work").click()
     expect(get_outcome(page)).to_contain_text(effect)
     get_button(page, "My turn").click()
@@ -124,7 +145,7 @@ def test_shows_the_fix_at_work_where_no_attack_carries_over(derive, at, effect):
 
 
 def test_hint_gives_the_idea_before_the_move(derive):
-    page = derive("null")
+    page = derive()
     get_button(page, "Hint").click()
     expect(get_caption(page)).to_contain_text("break the tie")
     expect(get_node(page, "C")).to_have_attribute("aria-pressed", "false")
@@ -138,8 +159,9 @@ def test_hint_gives_the_idea_before_the_move(derive):
         get_button(page, "Undo").dblclick()
 
 
-def test_own_attack_is_replayed_after_a_reload(derive):
-    page = derive(at=3)
+@with_and_without_kernel
+def test_own_attack_is_replayed_after_a_reload_and_can_be_taken_over(derive, kernel):
+    page = derive(kernel, at=3)
     play(page, "BC C AC CA AC CB BC")
     expect(get_outcome(page)).to_contain_text("forgot its promise")
     fix(page, "Paxos")
@@ -150,11 +172,12 @@ def test_own_attack_is_replayed_after_a_reload(derive):
         expect(get_caption(page)).to_have_text("C has promised 1B, so it ignores A’s request.")
         get_button(page, "Undo").click()
         expect(get_caption(page)).to_contain_text("C restarts, and still has its promise")
+        play(page, "CB")
         get_button(page, "Start over").click()
 
 
 def test_wrong_fix_rests_on_its_cause_and_leads_back_to_the_winning_board(derive):
-    page = derive("null")
+    page = derive()
     play(page, "C")
     get_button(page, "Fix it").click()
     for draft in DETOURS[:2]:

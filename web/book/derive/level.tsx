@@ -9,11 +9,12 @@ import { Button } from "#lab/ui/controls.tsx";
 import { findFocused, NO_SCROLL, SUPPRESS_SHORTCUTS, useSize } from "#lab/ui/hooks.ts";
 import { Icon } from "#lab/ui/icons.tsx";
 import { Notice } from "#lab/ui/notice.tsx";
-import { type Ask, useTasks } from "#lab/ui/tasks.ts";
+import { useTasks } from "#lab/ui/tasks.ts";
 import { Board } from "../games/board.tsx";
 import { Actions, handleGameKey } from "../games/game.tsx";
-import { GameModel, locate, type Place } from "../games/model.ts";
-import type { Demo } from "../games/payload.ts";
+import { GameModel } from "../games/model.ts";
+import type { Demo, Place } from "../games/payload.ts";
+import { findWin, isSamePlace, locate } from "../games/recording.ts";
 import type { DraftLevel } from "./payload.ts";
 import type { Derivation } from "./progress.ts";
 
@@ -33,7 +34,9 @@ export function Level(props: Derivation & { level: DraftLevel }) {
   const { score, remark, ending } = position.status;
   const hint = game.hint.value;
   const isShown = position.scene === level.demo.scene; // by “Show me”
-  const attack = attacks[level.name] ?? (level.replays && attacks[level.replays]);
+  const isRecorded = !!level.start.next; // In a running notebook, the kernel judges each move.
+  const ownAttack = attacks[level.name];
+  const attack = ownAttack ?? (level.replays && attacks[level.replays]);
   const canReplay =
     (attack || level.example) && position === game.path[0] && !hint && !game.player.playing.value;
 
@@ -42,24 +45,28 @@ export function Level(props: Derivation & { level: DraftLevel }) {
     if (ending && findFocused(ref.current)) outcome.current!.focus(NO_SCROLL);
   }, [ending]);
 
-  const askForReplay = (ask: Ask, place: Place) =>
-    ask<Demo>({ ...place, type: "attack_replay", draft: level.name });
+  /** Have the kernel finish an attack, and play it against this draft from the step `from` on. */
+  function askForReplay(place: Place, purpose: string, from?: number) {
+    tasks.run("replay", purpose, async (ask) => {
+      const demo = await ask<Demo>({ ...place, type: "attack_replay", draft: level.name });
+      game.playDemo(demo, from);
+    });
+  }
+  function findRecordedReplay() {
+    if (ownAttack) return findWin(level.start, ownAttack);
+    return attack && level.rematches.find((other) => isSamePlace(other.attack, attack))?.replay;
+  }
   function replay() {
     ref.current!.focus(NO_SCROLL); // The button is about to vanish, along with its focus.
-    if (!attack) return game.playDemo(level.example!);
-    tasks.run("replay", "replay your attack", async (ask) =>
-      game.playDemo(await askForReplay(ask, attack)),
-    );
+    if (attack && !isRecorded) askForReplay(attack, "replay your attack");
+    else game.playDemo(findRecordedReplay() || level.example || level.demo);
   }
-  /** Finish the reader's attack if it can still win and Python answers. Otherwise play the recording. */
+  /** Finish the reader's attack if it can still win. Otherwise show a win from the start. */
   function showWin() {
-    if (position === game.path[0] || !position.status.hint?.move) return game.playDemo();
-    tasks.run("finish", "finish your attack", async (ask) => {
-      const demo = await askForReplay(ask, locate(position)).catch(() => null);
-      if (!tasks.isPending("finish")) return; // The reader has started over.
-      if (demo) game.playDemo(demo, position.status.at);
-      else game.playDemo();
-    });
+    const place = locate(position);
+    if (position === game.path[0] || !position.status.hint?.move) game.playDemo();
+    else if (isRecorded) game.playDemo(findWin(level.start, place)!, place.at);
+    else askForReplay(place, "finish your attack", place.at);
   }
   function renderButtons() {
     if (ending?.isWin) return <Button text="Fix it" class="cl-accented" onClick={props.pick} />;
@@ -115,6 +122,7 @@ export function Level(props: Derivation & { level: DraftLevel }) {
       <Board
         game={game}
         height={isPicking ? BOARD_HEIGHT.picking : height}
+        needsPython={!isRecorded}
         // Idle timers and the verdict on Termination aren't part of this game.
         display={{ roles: level.roles, hidden: level.hidden, isDetailed: false, show: [] }}
       />

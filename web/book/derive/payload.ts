@@ -2,7 +2,7 @@
 
 import type { FigurePayload } from "#lab/figure/payload.ts";
 import type { Scene } from "#lab/scene/types.ts";
-import type { Demo, Level } from "../games/payload.ts";
+import type { Demo, Level, Place } from "../games/payload.ts";
 
 export interface DraftSummary {
   name: string;
@@ -10,15 +10,21 @@ export interface DraftSummary {
   idea: string;
   checked: string;
   verdict: string;
+  flaw: string;
   fixes: string[];
+}
+
+export interface Rematch {
+  attack: Place;
+  replay: Demo;
 }
 
 export interface DraftLevel extends Level {
   rule: string;
-  flaw: string;
   roles: string[];
   hidden: string[];
   replays: string | null;
+  rematches: Rematch[];
   example: Demo | null;
 }
 
@@ -26,7 +32,8 @@ export interface DraftLevel extends Level {
 export interface DraftDetails {
   excerpt: string;
   code: string;
-  level?: DraftLevel;
+  /** A `DraftLevel`, compressed. */
+  level?: string;
   counterexample?: { scene: Scene } & Pick<FigurePayload, "moments" | "fields" | "still">;
 }
 
@@ -36,5 +43,5 @@ export interface DerivePayload {
   steps: string[];
   drafts: DraftSummary[];
   /** The details of each draft, by name. */
-  packed: string;
+  details: Record<string, DraftDetails>;
 }

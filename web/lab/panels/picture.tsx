@@ -59,6 +59,8 @@ interface Props {
   maxHeight?: number;
   /** Magnifies the picture. */
   zoom?: number;
+  /** Whether acting on a node or a message takes Python, which selecting one then starts. */
+  needsPython?: boolean;
   /** Called with null for a click on the background. */
   onSelect?(target: Target | null): void;
   onHover?(target: Target | null): void;
@@ -72,6 +74,7 @@ export function Picture(props: Props) {
     display = {},
     maxHeight = Infinity,
     zoom = 1,
+    needsPython = true,
     onSelect,
     onHover,
   } = props;
@@ -98,7 +101,7 @@ export function Picture(props: Props) {
   });
 
   function select(target: Target | null) {
-    if (target) preload?.(); // Doing something to a node or a message takes Python.
+    if (target && needsPython) preload?.();
     onSelect?.(target);
   }
   function handlePress(event: PointerEvent) {
