@@ -10,12 +10,17 @@ from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS
 from consensus_lab.widgets.compression import pack, unpack
 from tests.book.variables import read_cells
 from tests.browser import load_page
-from tests.e2e.games import SLOW_PYTHON, busy_python, get_button, get_message, get_node
+from tests.e2e.games import SLOW_PYTHON, busy_python, get_button, get_node
 from tests.e2e.harness import PYTHON
 from tools.payloads import iter_widgets
 
 STEPS = [draft.protocol.__name__ for draft in DRAFTS]
-WINS = ["C", "AC BC", "AC BC CA CB AC BC", "AC CA AC C BC CB BC"]
+ENDING_LINKS = {
+    "Read chapter 4": "From one ballot to many",
+    "Getting to a decision": "Getting to a decision",
+    "Now break Raft": "Raft playground",
+}
+WINS = ["C", "AC BC", "AC BC CA CB AC BC", "BC AC2 CA:red AC2", "AC CA AC C BC CB BC"]
 
 
 def remove_recording(payload):
@@ -38,7 +43,7 @@ def derive(harness):
 
     def derive(kernel=None, at=0, stored=None, **media):
         harness.emulate(**{"width": 892, "reduced_motion": "reduce", **media})
-        stored = stored or json.dumps({"at": at, "reached": at})
+        stored = stored or json.dumps({"at": STEPS[at], "reached": STEPS[at]})
         harness.page.evaluate("stored => localStorage.setItem('consensus-lab derive', stored)", stored)
         if kernel:
             remove_recording(payload)
@@ -61,16 +66,26 @@ def get_outcome(page):
 
 
 def get_target(page, move):
-    """Return the message from A to C for "AC", and the node for "C"."""
-    return get_node(page, move) if len(move) == 1 else get_message(page, " to ".join(move))
+    """Return the message from A to C for "AC", the one of ballot 2A for "AC2", and the node for "C"."""
+    if len(move) == 1:
+        return get_node(page, move)
+    sender, receiver, *round = move
+    ballot = "[aria-label*='2A']" if round else ""
+    return page.locator(f".msg[aria-label*='{sender} to {receiver}']{ballot}").first
 
 
 def play(page, moves, press=lambda target: target.click()):
+    """Make some moves. After a colon comes the color to pick from the menu."""
     for move in moves.split():
+        target, _, color = move.partition(":")
         before = get_caption(page).inner_text()
-        press(get_target(page, move))
+        press(get_target(page, target))
+        if color:
+            press(page.get_by_role("button", name=f"Adopt the vote for {color}"))
         expect(get_caption(page)).not_to_have_text(before)
-        expect(page.locator(".cl-level .msg.bare, .cl-level .timer, .msg[aria-label*=Accepted]")).to_have_count(0)
+        expect(page.locator(".cl-level .msg.bare, .cl-level .timer:visible, .msg[aria-label*=Accepted]")).to_have_count(
+            0
+        )
 
 
 def fix(page, name):
@@ -94,14 +109,22 @@ def test_whole_game_fits_the_window_and_needs_no_python(site, new_page, width, h
         get_button(page, "Fix it").tap()
         expect(page.locator(".cl-fix").last).to_be_in_viewport(ratio=1)
         expect(page.locator(".cl-level")).to_be_in_viewport(ratio=0.99)
-        expect(screen).not_to_contain_text("Paxos")
+        expect(page.locator(".cl-draft")).not_to_contain_text("Paxos")
         page.locator(f"[data-fix={right}]").tap()
+        if right == "PromiseAndAdopt":
+            expect(page.locator(".cl-reason")).to_contain_text("1A can never succeed")
+            expect(screen).to_be_in_viewport(ratio=0.99)
+            get_button(page, "Next draft").tap()
     play(page, "BC AC CB BC")
     expect(get_outcome(page)).to_contain_text("another way")
     get_button(page, "I’m convinced").tap()
     assert not page.workers and [url for url in urls if re.search("python|pyodide", url)] == []
-    page.get_by_role("link", name="Getting to a decision").click()
-    expect(page.locator(":target > h2")).to_contain_text("Getting to a decision")
+    for name in "Now break Raft", "Read chapter 4":
+        expect(screen.get_by_role("link", name=name)).to_be_in_viewport(ratio=1)
+    for name, heading in ENDING_LINKS.items():
+        screen.get_by_role("link", name=name).click()
+        expect(page.get_by_role("heading", name=heading).first).to_be_in_viewport()
+        page.go_back()
 
 
 @pytest.mark.slow
@@ -110,6 +133,8 @@ def test_can_be_finished_by_watching(derive):
     for right in STEPS[1:]:
         get_button(page, "Show me").click()
         fix(page, right)
+        if right == "PromiseAndAdopt":
+            get_button(page, "Next draft").click()
     get_button(page, "Show me").click()
     get_button(page, "I’m convinced").click()
     expect(page.get_by_role("heading", name="You’ve invented Paxos")).to_be_visible()
@@ -144,6 +169,44 @@ def test_shows_the_fix_at_work_where_no_attack_carries_over(derive, at, effect):
     expect(get_outcome(page)).to_be_empty()
 
 
+def test_click_on_a_node_without_a_move_says_why(derive):
+    page = derive()
+    for _ in range(2):
+        play(page, "A")
+        expect(get_caption(page)).to_contain_text("its vote still counts")
+        expect(get_node(page, "A").locator("[data-field=accepted]")).to_contain_text("red")
+        play(page, "C")
+        expect(get_caption(page)).to_contain_text("Only one node may crash")
+        get_button(page, "Undo").click()
+        expect(get_caption(page)).to_contain_text("You get one crash")
+
+
+@with_and_without_kernel
+def test_vote_to_adopt_is_picked_by_keyboard_and_the_attack_fails_against_the_highest_ballot(derive, axe, kernel):
+    page = derive(kernel, at=3)
+    play(page, "BC AC2")
+    for color, tabs in ("blue", 2), ("red", 1):
+        get_target(page, "CA").press("Enter")
+        expect(page.get_by_role("group", name="Moves")).to_be_focused()
+        for key in ["Tab"] * tabs + ["Enter"]:
+            page.keyboard.press(key)
+        expect(get_caption(page)).to_contain_text(f"adopts {color}")
+        if color == "blue":
+            page.keyboard.press("Backspace")
+    play(page, "AC2")
+    fix(page, "PromiseAndAdopt")
+    expect(page.locator(".cl-reason")).to_be_focused()
+    assert axe(page) == []
+    for key in "Tab", "Enter":
+        page.keyboard.press(key)
+    expect(page.locator(".cl-level")).to_be_focused()
+    get_button(page, "Replay my attack").click()
+    expect(get_outcome(page)).to_contain_text("A adopted blue")
+    get_button(page, "Undo").click()
+    play(page, "CA")
+    expect(get_caption(page)).to_contain_text("only a replay")
+
+
 def test_hint_gives_the_idea_before_the_move(derive):
     page = derive()
     get_button(page, "Hint").click()
@@ -161,7 +224,7 @@ def test_hint_gives_the_idea_before_the_move(derive):
 
 @with_and_without_kernel
 def test_own_attack_is_replayed_after_a_reload_and_can_be_taken_over(derive, kernel):
-    page = derive(kernel, at=3)
+    page = derive(kernel, at=4)
     play(page, "BC C AC CA AC CB BC")
     expect(get_outcome(page)).to_contain_text("forgot its promise")
     fix(page, "Paxos")
@@ -190,9 +253,17 @@ def test_wrong_fix_rests_on_its_cause_and_leads_back_to_the_winning_board(derive
         expect(get_node(page, "C")).to_have_attribute("data-state", "crashed")
 
 
+@pytest.mark.parametrize("name", ["MostVotes", "LowestBallot"])
+def test_wrong_choice_of_vote_shows_the_line_that_makes_it(derive, name):
+    page = derive(at=3)
+    play(page, WINS[3])
+    fix(page, name)
+    expect(page.get_by_role("group", name="Running code").locator(".key")).to_contain_text("self.proposal =")
+
+
 def test_progress_survives_reload_until_reset(derive):
     page = derive()
-    expect(page.get_by_role("button", name="not reached yet")).to_have_count(4)
+    expect(page.get_by_role("button", name="not reached yet")).to_have_count(5)
     play(page, "C")
     fix(page, "ManyBallots")
     page.reload()
@@ -202,7 +273,7 @@ def test_progress_survives_reload_until_reset(derive):
     get_button(page, "Fix it").click()
     expect(page.locator("[data-fix=ManyBallots]")).to_have_attribute("data-status", "right")
     get_button(page, "Reset all").click()
-    expect(page.get_by_role("button", name="not reached yet")).to_have_count(4)
+    expect(page.get_by_role("button", name="not reached yet")).to_have_count(5)
     expect(get_outcome(page)).to_be_empty()
 
 
@@ -210,12 +281,21 @@ INVALID_STATE = '{"at": 9, "reached": "x", "attacks": {"OneBallot": null}, "trie
 PREDICTIONS = '{"at": 3, "reached": 4, "answers": {"PromiseAndAdopt": "holds"}, "tried": {"AskFirst": ["PromiseOnly"]}}'
 
 
-@pytest.mark.parametrize(("stored", "number"), [("{", 1), ("[]", 1), (INVALID_STATE, 1), (PREDICTIONS, 4)])
+@pytest.mark.parametrize(("stored", "number"), [("{", 1), ("[]", 1), (INVALID_STATE, 1), (PREDICTIONS, 5)])
 def test_plays_with_invalid_or_outdated_progress(derive, stored, number):
     page = derive(stored=stored)
     expect(page.locator("[aria-current=step]")).to_have_text(str(number))
     expect(get_button(page, "Replay my attack")).to_have_count(0)
     play(page, "AC")
+
+
+def test_progress_that_numbers_five_drafts_keeps_its_place(derive):
+    page = derive(stored='{"at": 4, "reached": 4, "isFinished": true}')
+    expect(page.get_by_role("heading", name="You’ve invented Paxos")).to_be_visible()
+    get_button(page, "Draft 4: Promise as well").click()
+    page.reload()
+    expect(page.locator("[aria-current=step]")).to_have_text("4")
+    expect(page.get_by_role("button", name="not reached yet")).to_have_count(0)
 
 
 def test_keyboard_navigation(derive):
@@ -233,14 +313,14 @@ def test_keyboard_navigation(derive):
 
 
 def test_ending_says_that_paxos_is_safe_but_can_stall(derive, axe):
-    page = derive(at=4)
+    page = derive(at=5)
     play(page, "BC AC CB BC")
     get_button(page, "I’m convinced").click()
     ending = page.locator(".cl-ending")
     for _ in range(2):
         expect(ending.locator("li b")).to_have_text([f"{draft.title}." for draft in DRAFTS[1:]])
         expect(ending).to_contain_text(re.compile("It’s safe.*2 ballots per node.*It can still stall"))
-        page.locator("[data-fix=AdoptAny]").click()
+        page.locator("[data-fix=AcceptAlways]").click()
         expect(ending).to_be_hidden()
         get_button(page, "Back").click()
         page.reload()

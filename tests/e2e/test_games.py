@@ -1,6 +1,7 @@
 """Browser tests for the adversary game."""
 
 import random
+import re
 
 import pytest
 from playwright.sync_api import expect
@@ -138,7 +139,7 @@ def test_demo_plays_without_python(play, adversary):
 def test_reader_takes_over_from_the_demo(play, adversary):
     page = play(adversary, "Rotating")
     get_button(page, "Show me").click()
-    expect(page.locator(".cl-score > :first-child")).not_to_have_text("0 moves")
+    expect_score(page, re.compile(r"^([2-9]|\d\d) moves"))  # past the recorded opening
     get_button(page, "Stop").click()
     get_node(page, "B").click()
     get_button(page, "crash B").click()

@@ -3,13 +3,14 @@
  * ends, its outcome covers the rule, so that the board and the last caption stay where they are.
  */
 
-import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { useAnimation } from "#lab/player/player.ts";
 import { Button } from "#lab/ui/controls.tsx";
 import { findFocused, NO_SCROLL, SUPPRESS_SHORTCUTS, useSize } from "#lab/ui/hooks.ts";
 import { Icon } from "#lab/ui/icons.tsx";
 import { Notice } from "#lab/ui/notice.tsx";
 import { useTasks } from "#lab/ui/tasks.ts";
+import type { Target } from "#lab/views/view.ts";
 import { Board } from "../games/board.tsx";
 import { Actions, handleGameKey } from "../games/game.tsx";
 import { GameModel } from "../games/model.ts";
@@ -31,8 +32,10 @@ export function Level(props: Derivation & { level: DraftLevel }) {
   const outcome = useRef<HTMLDivElement>(null);
   useAnimation(ref, game.player);
   const position = game.position.value;
-  const { score, remark, ending } = position.status;
+  const { score, remark, refusal, ending } = position.status;
   const hint = game.hint.value;
+  const [isRefused, setRefused] = useState(false);
+  const caption = hint ? `Hint: ${hint.text}` : isRefused ? refusal : remark;
   const isShown = position.scene === level.demo.scene; // by “Show me”
   const isRecorded = !!level.start.next; // In a running notebook, the kernel judges each move.
   const ownAttack = attacks[level.name];
@@ -44,6 +47,14 @@ export function Level(props: Derivation & { level: DraftLevel }) {
     if (ending?.isWin && !isShown) props.saveAttack(locate(position));
     if (ending && findFocused(ref.current)) outcome.current!.focus(NO_SCROLL);
   }, [ending]);
+  useLayoutEffect(() => setRefused(false), [position]);
+
+  /** Say why a click does nothing, unless it is on a message that has only just been delivered. */
+  function refuse({ msg }: Target) {
+    if (ending || (msg !== undefined && position.status.moves.length)) return;
+    game.hint.value = null;
+    setRefused(true);
+  }
 
   /** Have the kernel finish an attack, and play it against this draft from the step `from` on. */
   function askForReplay(place: Place, purpose: string, from?: number) {
@@ -123,11 +134,12 @@ export function Level(props: Derivation & { level: DraftLevel }) {
         game={game}
         height={isPicking ? BOARD_HEIGHT.picking : height}
         needsPython={!isRecorded}
+        onRefuse={refuse}
         // Idle timers and the verdict on Termination aren't part of this game.
         display={{ roles: level.roles, hidden: level.hidden, isDetailed: false, show: [] }}
       />
       <div class="cl-last-move" hidden={isPicking}>
-        <p aria-live="polite">{hint ? `Hint: ${hint.text}` : remark}</p>
+        <p aria-live="polite">{caption}</p>
         {canReplay && (
           <Button
             text={attack ? "Replay my attack" : "See the fix work"}

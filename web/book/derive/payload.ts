@@ -1,7 +1,7 @@
 /* The payload that derive_widget.py builds, which also describes the fields. */
 
 import type { FigurePayload } from "#lab/figure/payload.ts";
-import type { Scene } from "#lab/scene/types.ts";
+import type { KeyMoment, Scene } from "#lab/scene/types.ts";
 import type { Demo, Level, Place } from "../games/payload.ts";
 
 export interface DraftSummary {
@@ -10,7 +10,6 @@ export interface DraftSummary {
   idea: string;
   checked: string;
   verdict: string;
-  flaw: string;
   fixes: string[];
 }
 
@@ -28,12 +27,23 @@ export interface DraftLevel extends Level {
   example: Demo | null;
 }
 
+/** Why a fix works: a question, a picture of one moment, and the answer. */
+export interface Reason {
+  title: string;
+  question: string;
+  scene: Scene;
+  moment: KeyMoment;
+  fields: string[][];
+  points: { claim: string; support: string }[];
+}
+
 /** A draft's code, and its level or, for a wrong turn, its counterexample. */
 export interface DraftDetails {
   excerpt: string;
   code: string;
   /** A `DraftLevel`, compressed. */
   level?: string;
+  reason?: Reason;
   counterexample?: { scene: Scene } & Pick<FigurePayload, "moments" | "fields" | "still">;
 }
 

@@ -37,12 +37,11 @@ export function Header(props: Derivation & { title: string }) {
   );
 }
 
-/** The model checker's verdict on a wrong turn. */
+/** The heading of a wrong turn. Its figure's caption gives the reason. */
 export const Verdict = ({ draft, next, pick }: Derivation) => (
   <div class="cl-result cl-verdict" data-part="verdict" role="status" tabindex={-1}>
     <p>
-      <b>“{draft.title}” fails</b> {draft.verdict} Here’s the key step, with all links up. “Step
-      through” shows the whole run.
+      <b>“{draft.title}” fails</b>
     </p>
     <Button text={next ? "Pick another" : "Back"} class="cl-accented" onClick={pick} />
   </div>

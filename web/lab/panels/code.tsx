@@ -66,15 +66,15 @@ function Line({ run, row, note, isKey, output, margin = 0 }: LineProps) {
   );
 }
 
-/** A run's source, scrolled to the lines of step k. */
-export function SourcePane(props: { run: Run; k: number; label?: string }) {
-  const { run, k, label = "Source code" } = props;
+/** A run's source, scrolled to the lines of step k. `line` is text in the one to show, if it ran. */
+export function SourcePane(props: { run: Run; k: number; label?: string; line?: string }) {
+  const { run, k, label = "Source code", line: keyText = "" } = props;
   const ref = useRef<HTMLDivElement>(null);
   // Preact skips the lines that are unchanged.
   const plainLines = useMemo(() => run.code?.map((_, row) => <Line run={run} row={row} />), [run]);
   const notes = getNotes(run, k);
   const prints = new Map(run.steps[k - 1]?.prints);
-  const keyRow = run.steps[k - 1]?.line ?? -1;
+  const keyRow = findKeyRow(run.code ?? [], run.steps[k - 1], notes, keyText);
   useLayoutEffect(() => {
     const pane = ref.current!;
     const line = pane.children[keyRow] as HTMLElement | undefined;
@@ -141,7 +141,7 @@ function chooseRows(code: CodeRow[], notes: Notes, keyRow: number) {
   return isBelowSignature && best.length < STRIP_LINES ? [above, ...best] : best;
 }
 
-/** Return the row to show in a strip: one that ran and contains `text`, or else the step's key row. */
+/** Return the row to show: one that ran and contains `text`, or else the step's key row. */
 function findKeyRow(code: CodeRow[], step: Step | undefined, notes: Notes, text: string) {
   // Every row contains "", so without a `text` the first candidate wins.
   const candidates = [step?.line, ...notes.keys()];

@@ -159,7 +159,9 @@ export class Card {
 
   /** Return whether a crash has lost a field's value, which a restart will reset. */
   #isErased(state: NodeState, name: string) {
-    const { durable, nodes: initialStates } = this.#context.run;
+    const { durable, budgets, nodes: initialStates } = this.#context.run;
+    // In a game without restarts, the card is the record of a vote that still counts.
+    if (this.#context.isGame && !budgets?.restart) return false;
     if (state.state !== "crashed" || durable[this.#node].includes(name)) return false;
     return printField(state, name) !== printField(initialStates[this.#node], name);
   }

@@ -27,7 +27,7 @@ const MAX_BACKGROUND_PILLS = 3; // With more messages than this out of focus, th
 const GOLDEN_RATIO = 0.618034;
 
 // Fractions of a route.
-const PILL_PLACE = { blocked: 0.2, waiting: 0.42, ended: 0.6 };
+const PILL_PLACE = { blocked: 0.2, waiting: 0.42, ended: 0.6, ahead: 0.8 };
 const DOT_PLACE = { min: 0.1, max: 0.8 };
 const LOSS_PLACE = { pastPill: 0.25, max: 0.9 };
 
@@ -194,6 +194,10 @@ class KeyframeBuilder {
   #getIdealPlace(message: Message) {
     if (getOutcome(this.#context.run, message, this.#stop.k)) return PILL_PLACE.ended;
     if (this.#notes.get(message)) return PILL_PLACE.blocked;
+    // In a game, a message leaves room behind it for a later one on the same link.
+    const isBehind = ({ id, from, to }: Message) =>
+      id > message.id && from === message.from && to === message.to;
+    if (this.#context.isGame && this.#focused.some(isBehind)) return PILL_PLACE.ahead;
     const progress = this.#setting.getProgress(message) ?? PILL_PLACE.waiting;
     return clamp(progress, PILL_PLACE.waiting, PILL_PLACE.ended);
   }
