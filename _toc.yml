@@ -14,9 +14,9 @@ parts:
           - file: book/building_on_the_log
   - caption: Playgrounds
     chapters:
+      - file: book/derive_paxos
       - file: book/raft_playground
       - file: book/your_protocol
-      - file: book/derive_paxos
   - caption: Going deeper
     chapters:
       - file: book/deeper/flp_proof
