@@ -1,8 +1,8 @@
 /* The payload that derive_widget.py builds, which also describes the fields. */
 
 import type { FigurePayload } from "#lab/figure/payload.ts";
-import type { Scene } from "#lab/scene/types.ts";
-import type { Demo, Level } from "../games/payload.ts";
+import type { KeyMoment, Scene } from "#lab/scene/types.ts";
+import type { Demo, Level, Place } from "../games/payload.ts";
 
 export interface DraftSummary {
   name: string;
@@ -13,20 +13,37 @@ export interface DraftSummary {
   fixes: string[];
 }
 
+export interface Rematch {
+  attack: Place;
+  replay: Demo;
+}
+
 export interface DraftLevel extends Level {
   rule: string;
-  flaw: string;
   roles: string[];
   hidden: string[];
   replays: string | null;
+  rematches: Rematch[];
   example: Demo | null;
+}
+
+/** Why a fix works: a question, a picture of one moment, and the answer. */
+export interface Reason {
+  title: string;
+  question: string;
+  scene: Scene;
+  moment: KeyMoment;
+  fields: string[][];
+  points: { claim: string; support: string }[];
 }
 
 /** A draft's code, and its level or, for a wrong turn, its counterexample. */
 export interface DraftDetails {
   excerpt: string;
   code: string;
-  level?: DraftLevel;
+  /** A `DraftLevel`, compressed. */
+  level?: string;
+  reason?: Reason;
   counterexample?: { scene: Scene } & Pick<FigurePayload, "moments" | "fields" | "still">;
 }
 
@@ -36,5 +53,5 @@ export interface DerivePayload {
   steps: string[];
   drafts: DraftSummary[];
   /** The details of each draft, by name. */
-  packed: string;
+  details: Record<string, DraftDetails>;
 }
