@@ -47,14 +47,14 @@ MISSIONS: list[Mission] = [
         "id": "overwritten",
         "title": "Get an entry overwritten",
         "hint": "Get two leaders, as in mission 2. Click each of them and send it a command. Then reconnect the old "
-        "leader, and wait.",
+        "leader. Its entry is overwritten, though it may retry that command afterward.",
     },
     {
         "id": "lost",
         "title": "Lose a committed entry",
-        "hint": "Set “Rule turned off” to “Check the candidate's log” (on a phone, scroll down). Wait for a leader, "
-        "crash a follower and commit a command without it. Pause, restart that follower and make it time out. Press "
-        "Play, and send a command once it leads.",
+        "hint": "Voters refuse a candidate whose log is behind. Turn off “Check the candidate's log,” below, to start "
+        "over without that rule. Crash a follower and commit a command. Pause, restart it, make it time out, and send "
+        "a command once it leads.",
     },
 ]
 
@@ -172,7 +172,7 @@ class _Narrator:
         majority = len(self.servers) // 2 + 1
         if len(counts) > 1 and max(counts.values()) < majority:
             tally = join_words(f"{self.names[candidate]} has {count}" for candidate, count in sorted(counts.items()))
-            text = f"Split vote: {tally}, but it takes {majority}. The next timer to run out starts over."
+            text = f"Split vote: {tally}, but it takes {majority}. The next timeout starts a new election."
             yield _Sentence(text, "split-vote")
 
     def _track_commits(self, name: str, before: State, after: State) -> Iterator[_Sentence]:
