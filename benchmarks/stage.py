@@ -82,7 +82,7 @@ def measure_rendering(browser, url):
 
 
 def measure_pyodide(browser, book):
-    """Yield (description, ratio) pairs for startup and for requests about a 200-event run."""
+    """Yield (description, ratio) pairs for requests about a 200-event run, compared with starting Python."""
     run = simulate(System(MajorityVote, 11, {i: f"value {i}" for i in range(11)}), seed=1).rewind(200)
     data = json.loads(run.to_json())
     pending = [i for i, record in enumerate(run.message_records) if record.end is None]
@@ -93,16 +93,11 @@ def measure_pyodide(browser, book):
     }
     page = browser.new_page()
     with serve_directory(book, Handler) as site:
-
-        def time_startup(use_snapshot):
-            connect_pyodide(page, site, book, use_snapshot)
-            return page.evaluate(TIME_REQUEST, {"type": "seed", "run": data, "seed": 1})
-
-        cold, warm = time_startup(False), time_startup(True)
-        yield "startup from snapshot / cold startup (target: < 0.5)", warm / cold
+        connect_pyodide(page, site, book)
+        startup = page.evaluate(TIME_REQUEST, {"type": "seed", "run": data, "seed": 1})
         for kind, variants in requests.items():
             latency = median(page.evaluate(TIME_REQUEST, {"type": kind, "run": data} | fields) for fields in variants)
-            yield f"{kind} request / startup from snapshot (target: < 0.1)", latency / warm
+            yield f"{kind} request / startup (target: < 0.1)", latency / startup
 
 
 def main():

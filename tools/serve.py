@@ -9,7 +9,7 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import urlsplit
 
 LOCAL_HOSTS = ("127.0.0.1", "localhost", "::1")
-TEXT_SUFFIXES = (".css", ".html", ".ipynb", ".js", ".json", ".mjs", ".svg", ".txt")
+TEXT_SUFFIXES = (".css", ".html", ".ipynb", ".js", ".json", ".mjs", ".svg", ".txt", ".wasm")
 # Python would read these from the system, whose table can be wrong. Browsers refuse mistyped modules and styles.
 MIME_TYPES = {
     ".css": "text/css",

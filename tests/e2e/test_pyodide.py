@@ -40,9 +40,8 @@ def wait_for_branch(stage, number, steps):
     expect_step(stage, steps)
 
 
-@pytest.mark.parametrize("use_snapshot", [True, pytest.param(False, marks=pytest.mark.slow)])
-def test_pyodide_replies_match_cpython(page, site, book, use_snapshot):
-    connect_pyodide(page, site, book, use_snapshot)
+def test_pyodide_replies_match_cpython(page, site, book):
+    connect_pyodide(page, site, book)
     run = first_run(book)
     messages = [
         {"type": "extend", "run": run, "at": 2, "event": {"kind": "deliver", "msg": 2}},
@@ -56,16 +55,55 @@ def test_pyodide_replies_match_cpython(page, site, book, use_snapshot):
     assert ["scene" in reply for reply in replies] == [True, True, True, False, False]
 
 
+def run_in_worker(page, code):
+    """Run code as if it defined a chapter's protocols, and return the text of the error that it raises, or None."""
+    message = {"type": "dance"}
+    source = f"{code}\nraise ValueError('It ran to the end.')"
+    reply = page.evaluate("([message, source]) => request(message, { source })", [message, source])
+    return None if "It ran to the end." in reply["error"] else reply["error"]
+
+
+CHECK_BYTECODE = """
+import os, sys
+assert sys.dont_write_bytecode  # So any bytecode came with the archives.
+files = [module.__spec__ for module in list(sys.modules.values()) if getattr(module, "__spec__", None)]
+files = [spec for spec in files if spec.has_location]
+assert len(files) > 400, len(files)
+compiled_here = [spec.name for spec in files if spec.origin.endswith(".py") and not os.path.exists(spec.cached)]
+assert not compiled_here, compiled_here
+"""
+
+
 @pytest.mark.parametrize("device", ["Macintosh; Intel Mac OS X 10_15_7", "iPhone; CPU iPhone OS 18_5 like Mac OS X"])
-def test_python_starts_once_from_the_snapshot(new_page, site, book, device):
+def test_python_starts_from_bytecode_and_downloads_each_file_once(new_page, site, book, device):
     page, urls = new_page(user_agent=f"Mozilla/5.0 ({device}) AppleWebKit/605.1.15 Safari/604.1"), []
     page.context.on("request", lambda request: urls.append(request.url))
     connect_pyodide(page, site, book)
-    source = "import sys; assert not sys.flags.hash_randomization"  # Only the snapshot is made with PYTHONHASHSEED=0.
-    message = {"type": "seed", "run": first_run(book), "seed": 11}
-    reply = page.evaluate("([message, source]) => request(message, { source })", [message, source])
-    assert "scene" in reply
-    assert [sum(url.endswith(suffix) for url in urls) for suffix in (".memory", "pyodide.asm.wasm")] == [1, 1]
+    assert run_in_worker(page, CHECK_BYTECODE) is None
+    assert [sum(url.endswith(suffix) for url in urls) for suffix in (".whl", ".zip", ".wasm")] == [1, 1, 1]
+
+
+USEFUL_MODULES = """
+    abc argparse array asyncio base64 bisect calendar collections.abc concurrent.futures contextlib copy csv
+    dataclasses datetime decimal difflib doctest enum fractions functools graphlib hashlib heapq hmac inspect io
+    ipaddress itertools json logging math numbers operator os pathlib pdb pickle pprint pydoc queue random re secrets
+    statistics string struct textwrap threading time timeit tomllib traceback types typing unittest.mock urllib.parse
+    uuid warnings weakref zlib
+""".split()
+USE_MODULES = """
+assert datetime.datetime.strptime("2001", "%Y").year == 2001
+assert pathlib.Path("/a b").exists() is False
+assert uuid.uuid4() != uuid.uuid4()
+assert "é".encode("latin-1") == "é".encode("cp1252") != "é".encode("utf-16")
+assert "Counter" in pydoc.render_doc(collections.Counter)
+"""
+
+
+def test_reader_can_import_useful_modules_and_is_told_about_the_others(page, site, book):
+    connect_pyodide(page, site, book)
+    assert run_in_worker(page, f"import {', '.join(USEFUL_MODULES)}{USE_MODULES}") is None
+    for statement, name in ("import xml.dom", "xml"), ("from smtplib import SMTP", "smtplib"), ("import xml", "xml"):
+        assert f"{name} isn't available on this page. To import it, use a notebook." in run_in_worker(page, statement)
 
 
 SPY_ON_WORKER = """{

@@ -39,7 +39,8 @@ PATHS = {  # the files that fail, an action that needs them and returns its widg
     "listing": ("module-listing_*", edit_from_listing, ".cl-listing-dialog"),
     "editor": ("module-editor-*", lambda page: scroll_to(page, "exercise"), ".cm-editor"),
     "client": ("module-python-*", simulate, BRANCH),
-    "wheel": ("consensus_lab-*", simulate, BRANCH),  # and the snapshot
+    "wheel": ("consensus_lab-*", simulate, BRANCH),
+    "archives": ("{consensus_lab,python_stdlib}-*", simulate, BRANCH),
 }
 every_path = pytest.mark.parametrize("path", PATHS)
 

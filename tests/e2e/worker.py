@@ -1,15 +1,20 @@
 """Connect the harness page to the book's Pyodide worker."""
 
+import json
+import re
 
-def connect_pyodide(page, site, book, use_snapshot=True):
+
+def read_site_settings(book):
+    """Return what a page knows about the site; see `Site` in ``hosts/page.ts``."""
+    script = next((book / "_static").glob("widgets-*.js")).read_text(encoding="utf-8")
+    return json.loads(re.search(r"consensusLab\.page\.start\((.*)\);", script)[1])
+
+
+def connect_pyodide(page, site, book):
     """Define `window.request` on a new page. Its first call starts Pyodide."""
-    (wheel,), (snapshot,) = ((book / "_static").glob(f"consensus_lab-*.{suffix}") for suffix in ("whl", "memory"))
-    urls = {
-        "pyodide": f"{site}/_static/pyodide/",
-        "wheel": f"{site}/_static/{wheel.name}",
-        "memory": f"{site}/_static/{snapshot.name if use_snapshot else 'book.css'}",  # invalid data forces a cold start
-    }
+    settings = read_site_settings(book)
+    urls = {name: f"{site}/_static/{path}" for name, path in settings["python"].items()}
     page.goto(f"{site}/book/glossary.html")
-    (client,) = (book / "_static").glob("module-python-*.js")
-    page.add_script_tag(url=f"{site}/_static/{client.name}")
-    page.evaluate("urls => { window.request = consensusLab.python.connect(urls) }", urls)
+    page.add_script_tag(url=f"{site}/_static/{settings['scripts']['python']}")
+    runtime = {"urls": urls, "sizes": settings["sizes"]}
+    page.evaluate("runtime => { window.request = consensusLab.python.connect(runtime) }", runtime)

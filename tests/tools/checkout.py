@@ -65,6 +65,4 @@ class Checkout:
 
 
 def read_reproducible_part(path):
-    if path.suffix == ".memory":  # It holds the time and a random seed. Its name has the wheel's digest.
-        return b""
     return re.sub(rb'"(created|last_modified)": "[^"]*"', b"", path.read_bytes())  # JupyterLite's file listings

@@ -17,7 +17,7 @@ EDITS = {  # the file, its old and new text, and a built file that must show the
     "prose": ("book/voting.ipynb", '"# Voting', '"# Edited voting', "book/paxos.html"),  # in the sidebar
     "cell": ("book/paxos.ipynb", ' "class Paxos(Node):', ' "class Paxos(Node):  # Edited', "*/*-listing_Paxos-*"),
     "library": ("consensus_lab/model/node.py", "One node of a protocol", "Edited", "book/reference/api/model.html"),
-    "script": ("web/book/hosts/worker.ts", '"Loading Python"', '"Edited"', "*/module-python-*"),
+    "script": ("web/book/hosts/worker.ts", "Python crashed", "Edited", "*/module-python-*"),
     "style": ("book/_styles/typography.css", "*/", "Edited */", "_static/book.css"),
 }
 
@@ -63,16 +63,16 @@ def test_warning_fails_every_build_until_it_is_fixed(checkout):
     assert checkout.read_site() == before
 
 
-def test_pages_work_before_the_extras_are_ready(checkout, new_page):
+def test_pages_work_before_jupyterlite_is_ready(checkout, new_page):
     release = checkout.root / "release"
     os.mkfifo(release)
-    hold_extras = "real = build.build_extras; build.build_extras = lambda *args: (open('release'), real(*args))"
-    with checkout.preview(hold_extras) as url:
-        page = new_page(logs=(), reduced_motion="reduce")  # The browser logs that the snapshot is missing.
+    hold_lite = "real = build.build_lite; build.build_lite = lambda *args: (open('release'), real(*args))"
+    with checkout.preview(hold_lite) as url:
+        page = new_page(logs=(), reduced_motion="reduce")
         load_page(page, f"{url}book/consensus.html")
         editor = open_editor(page, "Coordinator")
         check(editor)
-        assert get_headline(editor) == "Termination is violated" and not list(checkout.site.glob("*/*.memory"))
+        assert get_headline(editor) == "Termination is violated"
         page.goto(find_launch_link(page))
         page.get_by_text("JupyterLite is still being built").wait_for()
         release.write_bytes(b"")

@@ -27,7 +27,8 @@ globalThis.location = { protocol: "http:" };
 mock.method(console, "info", () => {});
 mock.timers.enable({ apis: ["setTimeout"] });
 
-const createClient = () => new PyodideClient(() => new FakeWorker(), { wheel: "w.whl" }).request;
+const createClient = () =>
+  new PyodideClient(() => new FakeWorker(), { urls: { wheel: "w.whl" } }).request;
 let request;
 beforeEach(() => {
   workers = [];
@@ -52,13 +53,20 @@ test("replies are matched to their requests", async () => {
 
 test("a request that is made while Python loads is told so", () => {
   const reports = [];
-  const progress = (text) => reports.push(text);
+  const progress = (...report) => reports.push(report);
   outcome(request({ type: 1 }));
-  workers[0].emit({ progress: "Loading Python" });
+  workers[0].emit({ downloaded: 0.25 });
   outcome(request({ type: 2 }, { progress }));
+  workers[0].emit({ downloaded: 0.5 });
+  workers[0].emit({ starting: true });
   workers[0].emit({ ready: true });
   outcome(request({ type: 3 }, { progress }));
-  assert.deepEqual(reports, ["Loading Python", null]);
+  assert.deepEqual(reports, [
+    ["Loading Python", 0.25],
+    ["Loading Python", 0.5],
+    ["Starting Python", undefined],
+    [null],
+  ]);
   for (const id of [1, 2, 3]) workers[0].emit({ id, text: "1" });
 });
 
@@ -83,8 +91,8 @@ test("an unresponsive worker is replaced", async () => {
   mock.timers.tick(60_000);
   assert.match(await settled(second), /more than 60 seconds/);
   assert.ok(workers[0].terminated);
-  assert.deepEqual(workers[1].requestIds, [3]);
   workers[1].emit({ ready: true });
+  assert.deepEqual(workers[1].requestIds, [3]);
   workers[1].emit({ id: 3, text: "3" });
   assert.equal(await settled(third), "3");
 });
@@ -95,8 +103,8 @@ test("a timeout rejects one request and resends the rest", async () => {
   mock.timers.tick(60_000);
   assert.match(await settled(first), /stopped/);
   assert.ok(workers[0].terminated);
-  assert.deepEqual(workers[1].requestIds, [2]);
   workers[1].emit({ ready: true });
+  assert.deepEqual(workers[1].requestIds, [2]);
   workers[1].emit({ id: 2, text: "2" });
   assert.equal(await settled(second), "2");
 });
@@ -110,15 +118,32 @@ test("a crash or invalid reply restarts the worker", async () => {
     workers[0].emit({ id: 1, ...bad });
     assert.match(await settled(first), /crashed/);
     assert.ok(workers[0].terminated);
+    workers[1].emit({ ready: true });
     assert.deepEqual(workers[1].requestIds, [2]);
     assert.equal(await settled(second), "still waiting");
   }
 });
 
+test("a download may take any time, but fails once no data arrives", async () => {
+  const failure = request({ type: 1 }).catch((error) => error);
+  for (let percent = 0; percent < 100; percent++) {
+    mock.timers.tick(29_000);
+    workers[0].emit({ downloaded: percent / 100 });
+  }
+  assert.equal(await settled(failure), "still waiting");
+  mock.timers.tick(30_000);
+  const error = await settled(failure);
+  assert.match(error.message, /has stalled/);
+  assert.ok(error.again && workers[0].terminated);
+});
+
 test("a startup timeout is retryable", async () => {
   const error = await (async () => {
     const messages = request({ type: 1 }).catch((error) => error);
-    mock.timers.tick(120_000);
+    workers[0].emit({ starting: true });
+    mock.timers.tick(119_000);
+    assert.equal(await settled(messages), "still waiting");
+    mock.timers.tick(1000);
     return settled(messages);
   })();
   assert.match(error.message, /did not start within 2 minutes/);
@@ -151,11 +176,30 @@ test("canceling terminates the worker and ignores its late replies", async () =>
   const cancel = new AbortController();
   const first = outcome(request({ type: 1 }, { signal: cancel.signal }));
   const second = outcome(request({ type: 2 }));
+  workers[0].emit({ ready: true });
   cancel.abort();
   assert.equal(await settled(first), "Canceled.");
   workers[0].emit({ id: 2, text: '"old"' });
   assert.equal(await settled(second), "still waiting");
+  workers[1].emit({ ready: true });
   assert.deepEqual(workers[1].requestIds, [2]);
+});
+
+test("canceling during the download keeps it for the other requests", async () => {
+  const cancel = new AbortController();
+  const first = outcome(request({ type: 1 }, { signal: cancel.signal }));
+  outcome(request({ type: 2 }));
+  cancel.abort();
+  assert.equal(await settled(first), "Canceled.");
+  workers[0].emit({ ready: true });
+  assert.deepEqual([workers.length, workers[0].requestIds], [1, [2]]);
+});
+
+test("canceling the only request stops the download", () => {
+  const cancel = new AbortController();
+  outcome(request({ type: 1 }, { signal: cancel.signal }));
+  cancel.abort();
+  assert.ok(workers[0].terminated);
 });
 
 test("an already canceled request starts no worker", async () => {

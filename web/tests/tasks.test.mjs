@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { createRetryableError } from "../lab/shared/values.ts";
 import { Tasks } from "../lab/ui/tasks.ts";
 
 const settle = () => new Promise(setImmediate);
@@ -37,6 +38,24 @@ test("a failure says that the waiting tasks were dropped", async () => {
   await settle();
   assert.equal(tasks.status.value.text, "No. Your later actions were canceled.");
   assert.deepEqual([requests.length, tasks.isPending()], [1, false]);
+});
+
+test("a retry repeats the failed task and those that were waiting, in order", async () => {
+  const { tasks, click, requests, finished } = createTasks();
+  ["a", "b"].forEach(click);
+  await settle();
+  requests[0].reply(Promise.reject(createRetryableError("Offline.")));
+  await settle();
+  const { text, retry } = tasks.status.value;
+  assert.deepEqual([text, tasks.isPending()], ["Offline.", false]);
+  retry();
+  retry(); // a double click
+  for (const i of [1, 2]) {
+    await settle();
+    requests[i].reply(requests[i].type);
+  }
+  await settle();
+  assert.deepEqual([finished, tasks.isPending()], [["a", "b"], false]);
 });
 
 test("a canceled task ignores its reply, and doesn't hold up later ones", async () => {

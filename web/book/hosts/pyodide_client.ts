@@ -4,17 +4,22 @@
  * Requests are handled in order. If one times out, is canceled or gets an invalid reply, the
  * worker is terminated and the remaining requests are resent to a new one. Every request therefore
  * either resolves or rejects with a message for the user.
+ *
+ * Requests wait here until Python is ready. Its download may take any time, as long as data keeps
+ * arriving.
  */
 
 import { explainFailure } from "#lab/hosts/loader.ts";
 import { createRetryableError } from "#lab/shared/values.ts";
-import type { SendRequest } from "#lab/ui/services.ts";
-import type { RuntimeUrls, WorkerReply, WorkerRequest } from "./worker.ts";
+import type { RequestOptions, SendRequest } from "#lab/ui/services.ts";
+import type { Runtime, WorkerReply, WorkerRequest } from "./worker.ts";
 
 const REQUEST_TIMEOUT_MS = 60_000; // excludes time spent in the queue
-const STARTUP_TIMEOUT_MS = 120_000;
+const DOWNLOAD_TIMEOUT_MS = 30_000; // without any data
+const STARTUP_TIMEOUT_MS = 120_000; // from the end of the download
 const ERRORS = {
   file: "Python can't start on a file:// page. Serve the folder with: python -m http.server",
+  downloadTimeout: "The download of Python has stalled. Check your connection and try again.",
   startupTimeout: `Python did not start within ${STARTUP_TIMEOUT_MS / 60_000} minutes. You can still play the recorded run.`,
   requestTimeout: `This took more than ${REQUEST_TIMEOUT_MS / 1000} seconds, so it was stopped.`,
   crashed: "Python crashed while handling this request and was restarted.",
@@ -24,28 +29,28 @@ interface PendingRequest {
   message: WorkerRequest;
   resolve(reply: unknown): void;
   reject(reason: Error | Promise<Error>): void;
-  progress?(text: string | null): void;
+  progress: RequestOptions["progress"];
 }
 
 /** The first request opens a worker. */
 export class PyodideClient {
   #openWorker: () => Worker;
-  #urls: RuntimeUrls;
+  #runtime: Runtime;
   #pending = new Map<number, PendingRequest>(); // by ID, oldest first
   #lastId = 0;
   #worker: Worker | null = null;
   #isReady = false;
-  /** What the worker last said that it was doing to get ready. */
-  #activity: string | null = null;
+  /** What the worker is doing to get ready, and how much of that is done. */
+  #activity: { text: string; fraction?: number } = { text: "" };
   /**
-   * The timeout of the worker's startup, and after that of the oldest request, which is the one
+   * The timeout of the download, then of the startup, and then of the oldest request, which is the one
    * that Python is handling. It runs on the page because a stuck worker can't time itself out.
    */
   #timer: number | undefined;
 
-  constructor(openWorker: () => Worker, urls: RuntimeUrls) {
+  constructor(openWorker: () => Worker, runtime: Runtime) {
     this.#openWorker = openWorker;
-    this.#urls = urls;
+    this.#runtime = runtime;
   }
 
   request: SendRequest = (data, { signal, progress, source = "" } = {}) =>
@@ -62,10 +67,10 @@ export class PyodideClient {
         progress,
       });
       signal?.addEventListener("abort", () => this.#abort(message.id, "Canceled."), { once: true });
-      if (!this.#worker) return this.#start(); // This sends every pending request.
+      if (!this.#worker) return this.#start();
+      if (!this.#isReady) return progress?.(this.#activity.text, this.#activity.fraction);
       this.#worker.postMessage(message);
-      if (!this.#isReady && this.#activity) progress?.(this.#activity);
-      if (this.#isReady && this.#pending.size === 1) this.#timeOldestRequest();
+      if (this.#pending.size === 1) this.#timeOldestRequest();
     });
 
   #start() {
@@ -82,10 +87,23 @@ export class PyodideClient {
     worker.onmessageerror = () => {
       if (isCurrent()) this.#rejectAll(createRetryableError(ERRORS.crashed));
     };
-    const giveUp = () => this.#rejectAll(createRetryableError(ERRORS.startupTimeout));
-    this.#timer = setTimeout(giveUp, STARTUP_TIMEOUT_MS);
-    worker.postMessage(this.#urls);
-    for (const { message } of this.#pending.values()) worker.postMessage(message);
+    worker.postMessage(this.#runtime);
+    this.#onDownload(0);
+  }
+
+  #onDownload(fraction: number) {
+    this.#report("Loading Python", fraction);
+    this.#giveUpAfter(DOWNLOAD_TIMEOUT_MS, ERRORS.downloadTimeout);
+  }
+
+  #report(text: string, fraction?: number) {
+    this.#activity = { text, fraction };
+    for (const { progress } of this.#pending.values()) progress?.(text, fraction);
+  }
+
+  #giveUpAfter(delay: number, reason: string) {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#rejectAll(createRetryableError(reason)), delay);
   }
 
   #stop() {
@@ -96,7 +114,7 @@ export class PyodideClient {
   }
 
   #failToLoad() {
-    this.#rejectAll(explainFailure("Python", this.#urls.wheel));
+    this.#rejectAll(explainFailure("Python", this.#runtime.urls.wheel));
   }
 
   #rejectAll(reason: Error | Promise<Error>) {
@@ -112,9 +130,11 @@ export class PyodideClient {
   #abort(id: number, reason: string) {
     const request = this.#pending.get(id);
     if (!request) return;
-    this.#stop();
     this.#pending.delete(id);
     request.reject(new Error(reason));
+    // There is nothing to interrupt yet, and the others would lose what has been downloaded.
+    if (!this.#isReady && this.#pending.size) return;
+    this.#stop();
     if (this.#pending.size) this.#start();
   }
 
@@ -129,12 +149,17 @@ export class PyodideClient {
     if ("failed" in reply) {
       console.info(reply.failed);
       this.#failToLoad();
-    } else if ("progress" in reply) {
-      this.#activity = reply.progress;
-      for (const { progress } of this.#pending.values()) progress?.(reply.progress);
+    } else if ("downloaded" in reply) {
+      this.#onDownload(reply.downloaded);
+    } else if ("starting" in reply) {
+      this.#report("Starting Python");
+      this.#giveUpAfter(STARTUP_TIMEOUT_MS, ERRORS.startupTimeout);
     } else if ("ready" in reply) {
       this.#isReady = true;
-      for (const { progress } of this.#pending.values()) progress?.(null);
+      for (const { message, progress } of this.#pending.values()) {
+        this.#worker!.postMessage(message);
+        progress?.(null);
+      }
       this.#timeOldestRequest();
     } else if ("crashed" in reply) {
       console.info(reply.crashed);

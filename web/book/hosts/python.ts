@@ -3,7 +3,7 @@
 import type { StagePayload } from "#lab/player/session.ts";
 import type { SendRequest } from "#lab/ui/services.ts";
 import { PyodideClient } from "./pyodide_client.ts";
-import type { RuntimeUrls } from "./worker.ts";
+import type { Runtime } from "./worker.ts";
 
 /** The bundled worker.ts, which web/scripts/bundle.mjs substitutes. */
 declare const WORKER_SOURCE: string;
@@ -11,10 +11,10 @@ declare const WORKER_SOURCE: string;
 const WARM_UP_STEPS = [0, 4, 8];
 
 /** Return a function that sends a request to Python. The first call starts the worker. */
-export function connect(urls: RuntimeUrls) {
+export function connect(runtime: Runtime) {
   // A worker from a Blob URL inherits the page's Content-Security-Policy.
   const url = URL.createObjectURL(new Blob([WORKER_SOURCE], { type: "text/javascript" }));
-  return new PyodideClient(() => new Worker(url, { type: "module" }), urls).request;
+  return new PyodideClient(() => new Worker(url, { type: "module" }), runtime).request;
 }
 
 /**

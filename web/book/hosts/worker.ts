@@ -1,18 +1,20 @@
 /*
- * The Pyodide worker. The first message holds the URLs of Pyodide and the package; later ones are
- * requests. It keeps its own reference to postMessage in case user code replaces the global.
+ * The Pyodide worker. The first message holds the URLs of Pyodide and the package. Once the worker
+ * has said that it is ready, the others are requests. It keeps its own reference to postMessage in
+ * case user code replaces the global.
  *
- * Python starts from a memory snapshot with the package already imported
- * (web/scripts/pyodide_snapshot.mjs), and falls back to a cold start, as it does in WebKitGTK. The snapshot
- * excludes the file system and includes the RNG state, so we still unpack the wheel and reseed.
+ * The package and the standard library come with bytecode; see tools/pyodide_compile.py.
  */
 
 import { getErrorMessage } from "#lab/shared/values.ts";
+import { type FileSizes, watchDownloads } from "./downloads.ts";
 
-export type RuntimeUrls = { pyodide: string; wheel: string; memory: string };
+export type RuntimeUrls = { pyodide: string; wheel: string; stdlib: string };
+export type Runtime = { urls: RuntimeUrls; sizes: FileSizes };
 export type WorkerRequest = { id: number; text: string; source: string };
 export type WorkerReply =
-  | { progress: string }
+  | { downloaded: number } // what fraction of Python has arrived
+  | { starting: true } // All of it has.
   | { ready: true }
   | { failed: string }
   | { id: number; text: string }
@@ -20,9 +22,8 @@ export type WorkerReply =
 
 // `runPython` returns the value of the last expression, which is the request handler.
 const BOOTSTRAP = `
-import importlib, random
+import importlib
 importlib.invalidate_caches()
-random.seed()
 from consensus_book.worker import handle_request_json
 handle_request_json`;
 
@@ -46,7 +47,7 @@ const SHARED_WITH_ORIGIN = [
 
 const post: (reply: WorkerReply) => void = postMessage.bind(self);
 
-let handlerPromise: Promise<(text: string, source: string) => unknown> | undefined;
+let handler: (text: string, source: string) => unknown;
 
 /** Delete the globals that pasted code could use to plant something that outlives this worker. */
 function isolate() {
@@ -59,48 +60,44 @@ function isolate() {
   Object.assign(self, { navigator: { userAgent, platform, maxTouchPoints, language } });
 }
 
-async function load({ pyodide, wheel, memory }: RuntimeUrls) {
-  post({ progress: "Loading Python" });
-  // Start both downloads at once. A failure is handled where each is awaited. Until then, the empty
-  // `catch` keeps the browser from reporting an unhandled rejection.
-  const wheelBytes = fetchBytes(wheel);
-  const snapshot = fetchSnapshot(memory);
-  for (const download of [wheelBytes, snapshot]) download.catch(() => {});
-  const { loadPyodide } = await import(`${pyodide}pyodide.mjs`);
-  const options = { indexURL: pyodide };
-  const { runPython, unpackArchive } = await loadPyodide({
-    ...options,
-    _loadSnapshot: snapshot,
-  }).catch(() => loadPyodide(options));
-  post({ progress: "Starting Python" });
-  unpackArchive(await wheelBytes, "wheel"); // zipimport would compile each module twice
+async function load({ urls, sizes }: Runtime) {
+  const stopWatching = watchDownloads(sizes, {
+    onProgress: (fraction) => post({ downloaded: fraction }),
+    onComplete: () => post({ starting: true }),
+    onError: reportFailure,
+  });
+  const [wheel, { runPython, unpackArchive }] = await Promise.all([
+    fetch(urls.wheel).then((response) => response.arrayBuffer()),
+    loadInterpreter(urls),
+  ]);
+  stopWatching();
+  unpackArchive(wheel, "wheel"); // zipimport doesn't look in __pycache__
   return runPython(BOOTSTRAP);
 }
 
-async function fetchSnapshot(url: string) {
-  const bytes = new Blob([await fetchBytes(url)]).stream();
-  return new Response(bytes.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
+async function loadInterpreter({ pyodide, stdlib }: RuntimeUrls) {
+  const [{ loadPyodide }] = await Promise.all([
+    import(`${pyodide}pyodide.mjs`),
+    // Pyodide imports this large module, and an import can't be watched. Put it in the cache first.
+    fetch(`${pyodide}pyodide.asm.mjs`),
+  ]);
+  return loadPyodide({ indexURL: pyodide, stdLibURL: stdlib, env: { PYTHONHASHSEED: "0" } });
 }
 
-async function fetchBytes(url: string) {
-  const response = await fetch(url);
-  if (!response.ok) throw new Error(`${url}: ${response.status}`);
-  return response.arrayBuffer();
+function reportFailure(error: unknown) {
+  post({ failed: `Python failed to start: ${getErrorMessage(error)}` });
 }
 
-async function start(urls: RuntimeUrls) {
-  handlerPromise = load(urls);
+async function start(runtime: Runtime) {
   try {
-    await handlerPromise;
+    handler = await load(runtime);
     post({ ready: true });
   } catch (error) {
-    post({ failed: `Python failed to start: ${getErrorMessage(error)}` });
+    reportFailure(error);
   }
 }
 
-async function handleRequest({ id, text, source }: WorkerRequest) {
-  const handler = await handlerPromise?.catch(() => null);
-  if (!handler) return; // start() has reported the failure
+function handleRequest({ id, text, source }: WorkerRequest) {
   try {
     post({ id, text: String(handler(text, source)) });
   } catch (error) {
@@ -110,6 +107,6 @@ async function handleRequest({ id, text, source }: WorkerRequest) {
 
 isolate();
 addEventListener("message", ({ data }) => {
-  if (data.pyodide) start(data);
+  if (data.urls) start(data);
   else handleRequest(data);
 });

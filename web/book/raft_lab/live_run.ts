@@ -254,7 +254,8 @@ function usePrefetch({ tasks, background, excerpt, player, time }: LiveRun) {
       background.run("next", "continue this run", prefetch);
     } else if (remaining === 0) {
       // One has, and playback has now run out. Clearing the failure lets Play try again.
-      tasks.warn(failure.value.text);
+      const canRetryClick = tasks.status.peek()?.retry; // Replacing that message would lose the click.
+      if (!canRetryClick) tasks.warn(failure.value.text);
       failure.value = null;
       player.pause();
     }

@@ -5,6 +5,7 @@ import { createRetryableError } from "../shared/values.ts";
 /** The exports of the bundles that have run, by name. */
 declare const consensusLab: Record<string, unknown>;
 
+const PROBE_TIMEOUT_MS = 10_000;
 const STALE = "The book has been updated since you opened this page. Reload the page to continue.";
 
 /** Return a function that resolves to a bundle's exports, and fetches the bundle if necessary. */
@@ -35,7 +36,10 @@ export function createLoader(getUrl: (name: string) => string) {
  * one that the server no longer has belongs to an earlier deployment, and retrying can't help.
  */
 export async function explainFailure(subject: string, url: string) {
-  const response = await fetch(url, { method: "HEAD", cache: "no-store" }).catch(() => null);
+  const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS); // A dead connection may never answer.
+  const response = await fetch(url, { method: "HEAD", cache: "no-store", signal }).catch(
+    () => null,
+  );
   if (response?.status === 404) return new Error(STALE);
   const message = `${subject} could not be loaded. Check your connection and try again.`;
   return createRetryableError(message);

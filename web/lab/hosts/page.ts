@@ -29,6 +29,8 @@ interface Site {
   bundles?: Record<string, string>;
   /** The URLs of the Python runtime, if the site has one. */
   python?: Record<string, string>;
+  /** The size in bytes of each file that Python downloads, by name. */
+  sizes?: Record<string, number>;
 }
 
 /** Mounting a widget removes the script that holds its payload, so each is read only once. */
@@ -48,7 +50,7 @@ async function readPayload(script: HTMLScriptElement) {
 const waitForEvent = (name: string) =>
   new Promise<Event>((resolve) => document.addEventListener(name, resolve, { once: true }));
 
-function createServices({ scripts = {}, python }: Site) {
+function createServices({ scripts = {}, python, sizes }: Site) {
   // `currentScript` is set only while a script first runs, so this can't come after an `await`.
   const base = (document.currentScript as HTMLScriptElement).src;
   const resolve = (url: string) => new URL(url, base).href;
@@ -59,7 +61,7 @@ function createServices({ scripts = {}, python }: Site) {
   const request: SendRequest = async (message, options) => {
     const { connect } = await load("python");
     const urls = Object.entries(python!).map(([name, url]) => [name, resolve(url)]);
-    client ??= connect(Object.fromEntries(urls)) as SendRequest;
+    client ??= connect({ urls: Object.fromEntries(urls), sizes }) as SendRequest;
     const reply = await client(message, options);
     hasReplied = true;
     return reply;

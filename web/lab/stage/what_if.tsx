@@ -6,13 +6,18 @@ import { findBranch, matchesMove } from "../player/branches.ts";
 import { getEnabledEvents } from "../scene/enabled_events.ts";
 import type { Run } from "../scene/run.ts";
 import type { EventRequest, Moves } from "../scene/types.ts";
-import { getErrorMessage, isPresent } from "../shared/values.ts";
+import { getErrorMessage, isPresent, isRetryable } from "../shared/values.ts";
 import { Button } from "../ui/controls.tsx";
 import { useKeptFocus } from "../ui/hooks.ts";
+import { ProgressBar } from "../ui/notice.tsx";
 import { useServices } from "../ui/services.ts";
+import type { Status } from "../ui/tasks.ts";
 import type { Explorer, ExplorerProps } from "./explorer.ts";
 
-/** Return the events that are enabled now, or null until Python lists those of an unrecorded run. */
+/**
+ * Return the events that are enabled now, which are null until Python lists those of an unrecorded
+ * run, and `loading`, the progress of Python if the request is waiting for it.
+ */
 function useEnabledEvents(explorer: Explorer) {
   const { request } = useServices();
   const { player, tasks } = explorer;
@@ -20,6 +25,8 @@ function useEnabledEvents(explorer: Explorer) {
   const k = explorer.target.value;
   const isPlaying = player.playing.value;
   const [fetched, setFetched] = useState<{ run: Run; k: number; moves: Moves } | null>(null);
+  const [loading, setLoading] = useState<Status | null>(null);
+  const [attempt, setAttempt] = useState(0);
   const fetchedMoves = fetched?.run === run && fetched.k === k ? fetched.moves : null;
   // A recorded scene has the events of all its steps in `next`. For any other run, Python is asked
   // about one step at a time, and gets the run in its serialized form, `run.run`.
@@ -28,21 +35,33 @@ function useEnabledEvents(explorer: Explorer) {
   useLayoutEffect(() => {
     if (moves || isPlaying || !request) return;
     let isCurrent = true; // until the reader moves on
-    request({ type: "moves", run: run.run, at: k }).then(
+    function progress(text: string | null, fraction?: number) {
+      if (isCurrent) setLoading(text ? { text, fraction } : null);
+    }
+    function retry() {
+      tasks.dismiss();
+      setAttempt(attempt + 1);
+    }
+    request({ type: "moves", run: run.run, at: k }, { progress }).then(
       (reply) => {
         if (!isCurrent) return;
         if (reply.next) setFetched({ run, k, moves: reply.next });
         else tasks.warn(reply.error);
       },
       (error) => {
-        if (isCurrent) tasks.warn(getErrorMessage(error));
+        if (!isCurrent) return;
+        setLoading(null);
+        // The reader's own click may have failed too, and replacing its message would lose it.
+        if (tasks.isPending() || tasks.status.value?.retry) return;
+        tasks.warn(getErrorMessage(error), isRetryable(error) ? retry : undefined);
       },
     );
     return () => {
       isCurrent = false;
+      setLoading(null);
     };
-  }, [run, k, isPlaying]);
-  return moves ? getEnabledEvents(run, moves, k) : null;
+  }, [run, k, isPlaying, attempt]);
+  return { events: moves ? getEnabledEvents(run, moves, k) : null, loading };
 }
 
 export function WhatIf({ explorer }: ExplorerProps) {
@@ -52,7 +71,7 @@ export function WhatIf({ explorer }: ExplorerProps) {
   const run = explorer.run.value;
   const k = explorer.target.value;
   const { branches, location } = explorer.session.value;
-  const events = useEnabledEvents(explorer);
+  const { events, loading } = useEnabledEvents(explorer);
   const [original] = branches.value;
   // A scripted run can be simulated afresh if its system says what the nodes propose.
   const hasProposals = !!run.run.system?.proposals?.length;
@@ -74,6 +93,12 @@ export function WhatIf({ explorer }: ExplorerProps) {
     <div class="cl-what-if">
       <div ref={ref} class="cl-next" tabindex={-1}>
         <p>{getPrompt()}</p>
+        {loading && (
+          <div class="cl-note">
+            <ProgressBar fraction={loading.fraction} />
+            <span>{loading.text}</span>
+          </div>
+        )}
         {events && (
           <MoveList
             run={run}

@@ -12,8 +12,9 @@ export interface RequestOptions {
   signal?: AbortSignal;
   /**
    * Receives what the request is waiting for, such as "Loading Python", and null once that is over.
+   * `fraction` is how much of it is done, from 0 to 1, if that is known.
    */
-  progress?: (text: string | null) => void;
+  progress?: (text: string | null, fraction?: number) => void;
   /** The code of the protocols that the request names. */
   source?: string;
 }

@@ -2,7 +2,8 @@
  * A widget's queue of actions that may need Python, so that no click is lost while Python is busy.
  *
  * A task is a function that gets `ask`, with which it sends requests. Tasks run one at a time, and if
- * one fails, those behind it are dropped. `status` says what is happening, and `Notice` shows it.
+ * one fails, those behind it are dropped. If it may work the next time, the reader can retry them
+ * all. `status` says what is happening, and `Notice` shows it.
  *
  *     tasks.run("check", "check this run", async (ask) => show(await ask({ type: "check" })));
  */
@@ -22,14 +23,22 @@ export type Task = (ask: Ask) => unknown;
 export interface Status {
   text: string;
   isBusy?: boolean;
+  /** How much of the wait is over, from 0 to 1, if that is known. */
+  fraction?: number;
   isError?: boolean;
   retry?: () => void;
 }
 
+interface PendingTask {
+  key: string;
+  purpose: string;
+  task: Task;
+}
+
 export class Tasks {
   readonly status = signal<Status | null>(null);
-  /** The keys of the running task and of those behind it. */
-  readonly #pending = signal<string[]>([]);
+  /** The running task and those behind it. */
+  readonly #pending = signal<PendingTask[]>([]);
   readonly #request: SendRequest | null;
   #queue = Promise.resolve();
   /** Shared by all the pending tasks. `reset` aborts it, which drops them all, and replaces it. */
@@ -43,7 +52,7 @@ export class Tasks {
 
   /** Return whether a task with this key, or any task, is running or waiting. */
   isPending(key?: string) {
-    return this.#pending.value.some((other) => key === undefined || other === key);
+    return this.#pending.value.some((other) => key === undefined || other.key === key);
   }
 
   /**
@@ -56,7 +65,7 @@ export class Tasks {
   /** Like `run`, but queue the task even if its key is pending, as for repeated clicks on Undo. */
   enqueue(key: string, purpose: string, task: Task) {
     const { signal } = this.#controller;
-    this.#pending.value = [...this.#pending.value, key];
+    this.#pending.value = [...this.#pending.value, { key, purpose, task }];
     this.#queue = this.#queue.then(async () => {
       try {
         signal.throwIfAborted();
@@ -65,18 +74,24 @@ export class Tasks {
         signal.throwIfAborted();
         this.#pending.value = this.#pending.value.slice(1);
       } catch (error) {
-        if (!signal.aborted) this.#fail(error, () => this.run(key, purpose, task));
+        if (!signal.aborted) this.#fail(error);
       }
     });
     return this.#queue;
   }
 
-  /** Drop all tasks and report an error. Offer to retry if the error may not recur. */
-  #fail(error: unknown, retry: () => void) {
-    let text = getErrorMessage(error);
-    if (this.#pending.value.length > 1) text += " Your later actions were canceled.";
+  /** Drop all tasks and report an error. Offer to retry them if the error may not recur. */
+  #fail(error: unknown) {
+    const dropped = this.#pending.value;
+    const text = getErrorMessage(error);
     this.reset();
-    this.status.value = { text, isError: true, retry: isRetryable(error) ? retry : undefined };
+    if (isRetryable(error)) this.warn(text, () => this.#retry(dropped));
+    else if (dropped.length > 1) this.warn(`${text} Your later actions were canceled.`);
+    else this.warn(text);
+  }
+  #retry(dropped: PendingTask[]) {
+    if (this.isPending()) return; // a double click
+    for (const { key, purpose, task } of dropped) this.enqueue(key, purpose, task);
   }
 
   async #ask(message: Request, purpose: string, signal: AbortSignal, label?: string) {
@@ -84,9 +99,9 @@ export class Tasks {
       throw new Error(`Python isn't available here to ${purpose}. Open the chapter in a notebook.`);
     signal.throwIfAborted();
     const ownText = label ?? `Asking Python to ${purpose}`;
-    const progress = (activity: string | null) => {
+    const progress = (activity: string | null, fraction?: number) => {
       const text = activity ? `${activity} to ${purpose}` : ownText;
-      if (!signal.aborted) this.status.value = { text, isBusy: true };
+      if (!signal.aborted) this.status.value = { text, isBusy: true, fraction };
     };
     progress(null);
     const response = this.#request(message, { signal, progress });
@@ -127,9 +142,9 @@ export class Tasks {
       if (this.status.value === status) this.dismiss();
     }, NOTICE_DURATION_MS);
   }
-  /** Show a message until the reader dismisses it. */
-  warn(text: string) {
-    this.status.value = { text, isError: true };
+  /** Show a message until the reader dismisses it. With `retry`, it has a button to try again. */
+  warn(text: string, retry?: () => void) {
+    this.status.value = { text, isError: true, retry };
   }
   /** Hide the message, unless it reports progress. */
   dismiss() {
