@@ -55,6 +55,12 @@ def serve_through(connection, directory):
     """Serve a directory through a connection, compressed as on GitHub Pages, and yield its URL."""
 
     class SlowHandler(Handler):
+        protocol_version = "HTTP/1.1"  # With 1.0, Chromium ignores the ETag, and never uses its cached copy.
+
+        def end_headers(self):
+            self.send_header("Connection", "close")  # So `handle` sees every request.
+            super().end_headers()
+
         def handle(self):
             if not connection.is_cut:
                 super().handle()
