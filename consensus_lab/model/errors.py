@@ -21,7 +21,7 @@ from difflib import get_close_matches
 from functools import wraps
 from numbers import Integral, Real
 from types import TracebackType
-from typing import Any, NamedTuple, ParamSpec, TypeGuard, TypeVar
+from typing import Any, NamedTuple, ParamSpec, TypeGuard, TypeVar, cast
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -290,9 +290,9 @@ def convert_arguments(function: Callable[P, T]) -> Callable[P, T]:
     @wraps(function)
     def call(*arguments: P.args, **keywords: P.kwargs) -> T:
         __tracebackhide__ = True  # for pytest and IPython
-        positional: Any = map(convert_number, arguments)
-        named: Any = {name: convert_number(value) for name, value in keywords.items()}
-        return function(*positional, **named)
+        positional = map(convert_number, arguments)
+        named = {name: convert_number(value) for name, value in keywords.items()}
+        return cast(Callable[..., T], function)(*positional, **named)
 
     return call
 
