@@ -126,6 +126,23 @@ def test_change_to_a_hidden_item_of_a_long_list_is_told():
     assert step["caption"] == "A proposes 7. It changes rows."
 
 
+def test_loss_of_items_is_told():
+    class Truncator(Node):
+        decides = False
+        rows: list = ["x", "y"]
+        name: str = "long"
+
+        def propose(self, value):
+            self.rows.pop()
+            self.name = "new"
+
+        def receive(self, sender, message):
+            pass
+
+    [step] = build_scene(simulate(System(Truncator, 1, {0: 7})))["steps"]
+    assert step["caption"] == "A proposes 7. It shrinks rows to x and sets name to new."
+
+
 def test_authors_captions_replace_the_full_ones():
     assert read_figure(check(lambda c: not c[1].is_open)["Safe"].run, moments=[("end", "Closed.")]) == ["Closed."]
 

@@ -106,7 +106,9 @@ def _describe_change(view_model: RunViewModel, name: str, old: Value, new: Value
         return f"sets {name}[{key}] to {' '.join(parts)}"
     if new_chips == NONE:
         return f"clears {name}"
-    return f"sets {name} to {to_text(new_chips, ', ' if is_collection else ' ')}"
+    has_shrunk = _count_growth(old, new) < 0 and not isinstance(new, str)
+    verb = "shrinks" if has_shrunk else "sets"
+    return f"{verb} {name} to {to_text(new_chips, ', ' if is_collection else ' ')}"
 
 
 def _count_growth(old: Value, new: Value) -> int:
