@@ -8,7 +8,7 @@ nothing and set no timer.
 - Use `drain` on a run from an exhaustive search, which has already established that the run can end here. It works on
   any network, and doesn't check that the result is quiescent.
 - Use `stall` on a run that may have stopped anywhere, such as a random schedule. It first checks that the run can end
-  here, and it only loses messages, so it changes nothing unless the network is lossy.
+  or loop here. It only loses messages, so it changes nothing unless the network is lossy.
 """
 
 from collections.abc import Container
@@ -16,7 +16,7 @@ from collections.abc import Container
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.events import Deliver, Drop
 from consensus_lab.model.messages import Envelope
-from consensus_lab.model.properties.fairness import omit_delivered
+from consensus_lab.model.properties.fairness import find_cycle_start, omit_delivered
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 
@@ -55,10 +55,25 @@ def _find_ignored_delivery(system: System, configuration: Configuration, kept: C
 
 
 def stall(run: Run) -> Run:
-    """Return `run` followed by the losses that leave it quiescent, or `run` itself if losses are not enough."""
+    """Return `run` with the losses that leave it quiescent, or else with those that its final cycle needs, if any."""
+    if not run.system.network.is_lossy:
+        return run
     # Losses are enough if, with no messages in flight, no timer would be armed and no proposal would be enabled.
-    can_stall = run.system.network.is_lossy and run.last.with_messages(()).is_quiescent()
-    return run.then(*list_losses(run)) if can_stall else run
+    if run.last.with_messages(()).is_quiescent():
+        return run.then(*list_losses(run))
+    start = find_cycle_start(run)
+    return run if start is None else lose_before_cycle(run, start)
+
+
+def lose_before_cycle(run: Run, start: int) -> Run:
+    """Return `run` with a drop, just after step `start`, of each undelivered message that no later step sends.
+
+    If such a message stayed in flight, `describe_fair_cycle` would find that the cycle starves it.
+    """
+    prefix = run.rewind(start)
+    resent = {record.envelope for record in run.message_records if record.sent > start}
+    losses = [loss for loss in list_losses(prefix) if loss.envelope not in resent]
+    return prefix.then(*losses, *run.events[start:]) if losses else run
 
 
 def list_losses(run: Run) -> list[Drop]:

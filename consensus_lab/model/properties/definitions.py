@@ -234,7 +234,7 @@ class Termination(Property):
 
     A run violates this if a live node is undecided when it ends quiescent (only faults are enabled) or in a fair cycle.
     In a system with no planned proposals, nodes must decide without one. A lossy network has to deliver a message only
-    if it is sent again and again.
+    if it is sent again and again, and can't deliver any other message forever.
     """
 
     _fields_read = ()
