@@ -129,7 +129,7 @@ def fuzz(
     Parameters
     ----------
     system : System
-        The system to test. Only the faults that its budgets allow are injected.
+        The system to test. Every kind of fault that it allows is injected, and no other.
     seconds : float
         The wall-clock time limit. An executor finishes the batches it has started, and shrinking may take 25% longer.
     seed : int
@@ -173,6 +173,8 @@ def fuzz(
     https://doi.org/10.1145/1736020.1736040.
 
     Emmi, Qadeer and Rakamaric, Delay-bounded scheduling (2011), https://doi.org/10.1145/1926385.1926432.
+
+    Groce et al., Swarm testing (2012), https://doi.org/10.1145/2338965.2336763.
 
     Zeller and Hildebrandt, Simplifying and isolating failure-inducing input (2002),
     https://doi.org/10.1109/32.988498.
