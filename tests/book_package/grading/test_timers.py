@@ -78,6 +78,33 @@ def test_default_limit_is_raised_for_code_that_gives_up_late():
     assert check_sleeper(Snoozer, properties=(NONE_WAKE,), timeouts=3)
 
 
+GIVES_UP = """
+
+class Impatient(BreaksTies):
+    retries: int = 0
+
+    def propose(self, value):
+        super().propose(value)
+        self.set_timer("retry")
+
+    def timeout(self, name):
+        self.retries += 1
+        if self.retries <= {retries}:
+            self.set_timer("retry", after={delay})
+            self.broadcast(Vote(self.vote))
+        elif self.decided is None:
+            self.decide(self.vote)
+"""
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("retries, delay", [(10, "1"), (20, "1"), (20, "2**self.retries")])
+def test_giving_up_in_a_long_outage_fails(retries, delay):
+    code = f"{CATALOG['split_vote'].starter}\n{read_solution('split_vote')}"
+    outcome = grade("split_vote", code + GIVES_UP.format(retries=retries, delay=delay))
+    assert outcome.headline == "Agreement is violated", outcome
+
+
 def test_large_limit_is_stated():
     assert "at most 9 timeouts" in repr(check_sleeper(sometimes=(ALL_WAKE,), timeouts=9))
 

@@ -21,16 +21,21 @@ from consensus_lab import (
     Agreement,
     Assertion,
     Configuration,
+    Deliver,
     Node,
     Property,
     ProtocolError,
     Run,
+    Script,
     Sometimes,
     System,
     Timeout,
     Validity,
 )
 from consensus_lab.checker.fuzzing.fuzz import search_randomly
+from consensus_lab.checker.fuzzing.shrinking import shrink
+from consensus_lab.checker.search.deadline import Deadline
+from consensus_lab.model.events import is_start_signal
 from consensus_lab.model.network import Links
 from consensus_lab.model.node import handles_timeouts, is_protocol
 from consensus_lab.model.properties.definitions import CONSENSUS
@@ -41,6 +46,8 @@ from consensus_lab.protocols import Coordinator
 SYSTEM_OPTIONS = ("network", "links", "crashes", "restarts", "timeouts", "losses", "names")
 SAFETY = (Agreement(), Validity())
 LATE_SCHEDULES = 100  # tried with unlimited timeouts, if a case chooses no limit
+RETRIES = 25  # how often a timer fires while nothing arrives; code that gives up later than this isn't caught
+MAX_OPTIONS = 50_000  # in a run; `choose` lists them, so a range that doubles at each retry would fill the memory
 NUMBER_WORDS = ("no", "one", "two", "three", "four", "five", "six")
 
 
@@ -187,13 +194,14 @@ class Case:
         safety = [prop for prop in self.properties if not (prop.eventual or prop.sometimes)]
         if system.budgets.timeouts == 0 or not safety or self.opening:
             return None
+        unlimited = system.replace(timeouts=None)
         with suppress(ProtocolError):  # The search reports an error in the submitted code.
-            found = search_randomly(
-                system.replace(timeouts=None), safety, seconds=inf, seed=0, schedules=LATE_SCHEDULES
-            )
+            found = search_randomly(unlimited, safety, seconds=inf, seed=0, schedules=LATE_SCHEDULES)
             # A correct handler may raise in such a run, if it doubles its delay each time.
-            if found.run and found.property != Assertion.name and _count_timeouts(found.run) > self.n:
-                return found.run
+            is_unsafe = found.run and found.property != Assertion.name
+            run = found.run if is_unsafe else _find_violation_in_outage(unlimited, safety)
+            if run and _count_timeouts(run) > self.n:
+                return run
         return None
 
     def _create_search(self, protocol: type[Node], namespace: Mapping[str, Any], **options: Any) -> CaseSearch:
@@ -394,6 +402,28 @@ class Exercise:
         if namespace is None and protocol.__module__ in sys.modules:
             namespace = vars(sys.modules[protocol.__module__])
         return self.create_grader(protocol, namespace).grade()
+
+
+def _find_violation_in_outage(system: System, properties: Sequence[Property]) -> Run | None:
+    """Return a counterexample in which timers fire again and again and no message arrives, or None."""
+    system = system.replace(halt_on_error=True)  # One node's exception must not hide what the others do.
+    script = Script(system, strict=False)
+    script.apply(*filter(is_start_signal, map(Deliver, script.last.in_flight)))
+    script.apply(*script.last.pending_events)
+    for _ in range(RETRIES):
+        for node in system.nodes:
+            if can_retry(script.run):
+                script.apply(*(Timeout(node, name) for name in script.last.timers(node)))
+    for prop in properties:
+        if prop.name != Assertion.name and prop.violation(script.run):
+            return Run(system, shrink(system, script.events, prop, Deadline()))
+    return None
+
+
+def can_retry(run: Run) -> bool:
+    """Return False once the code has drawn its delays from such wide ranges that another retry would take too long."""
+    picks = [pick for reaction, _ in run.trace if reaction for pick in reaction.picks]
+    return sum(len(options) for options, _ in picks) <= MAX_OPTIONS
 
 
 def _count_timeouts(run: Run) -> int:
