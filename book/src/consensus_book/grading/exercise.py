@@ -409,7 +409,8 @@ def _find_violation_in_outage(system: System, properties: Sequence[Property]) ->
     system = system.replace(halt_on_error=True)  # One node's exception must not hide what the others do.
     script = Script(system, strict=False)
     script.apply(*filter(is_start_signal, map(Deliver, script.last.in_flight)))
-    script.apply(*script.last.pending_events)
+    for node, value in script.last.pending:
+        script.propose(node, value)
     for _ in range(RETRIES):
         for node in system.nodes:
             if can_retry(script.run):
@@ -422,7 +423,7 @@ def _find_violation_in_outage(system: System, properties: Sequence[Property]) ->
 
 def can_retry(run: Run) -> bool:
     """Return False once the code has drawn its delays from such wide ranges that another retry would take too long."""
-    picks = [pick for reaction, _ in run.trace if reaction for pick in reaction.picks]
+    picks = [pick for step in range(1, len(run) + 1) for pick in run.reaction(step).picks]
     return sum(len(options) for options, _ in picks) <= MAX_OPTIONS
 
 
