@@ -131,6 +131,16 @@ SIMULATE_AND_CANCEL = """async () => {
 }"""
 
 
+def test_messages_that_are_sent_together_on_one_link_rest_apart(site, new_page):
+    page = new_page(reduced_motion="reduce")
+    page.goto(f"{site}/book/intro.html")
+    stage = explore(page)
+    go_to(stage, 4)
+    dots = stage.locator(".msg[aria-label$='A to C']")
+    expect(dots).to_have_count(2)
+    assert dots.first.get_attribute("transform") != dots.last.get_attribute("transform")
+
+
 @pytest.mark.slow
 def test_pyodide_warms_up_and_creates_branches(site, new_page, link):
     page = new_page(save_data=False, reduced_motion="reduce")
@@ -140,7 +150,7 @@ def test_pyodide_warms_up_and_creates_branches(site, new_page, link):
     page.wait_for_function("requests.length")
     page.wait_for_function("replyCount === 3", polling=POLL_INTERVAL_MS)
     go_to(stage, 4)
-    stage.locator(".msg").first.click()
+    stage.locator(".msg").first.press("Enter")  # A dot on a crossing link is too close for a click.
     press(stage, "Deliver now")
     wait_for_branch(stage, 2, steps=5)
 

@@ -190,14 +190,18 @@ class KeyframeBuilder {
     );
   }
 
-  /** Return the fraction of its route at which a message's pill would be best. */
-  #getIdealPlace(message: Message) {
+  /** Return the fraction of its route at which a message's pill, or its bare dot, would be best. */
+  #getIdealPlace(message: Message, isDot = false) {
     if (getOutcome(this.#context.run, message, this.#stop.k)) return PILL_PLACE.ended;
     if (this.#notes.get(message)) return PILL_PLACE.blocked;
-    // In a game, a message leaves room behind it for a later one on the same link.
+    // A message leaves room behind it for a later one on the same link. Outside games, the pills'
+    // placer keeps those that have pills apart.
     const isBehind = ({ id, from, to }: Message) =>
       id > message.id && from === message.from && to === message.to;
-    if (this.#context.isGame && this.#focused.some(isBehind)) return PILL_PLACE.ahead;
+    if (this.#focused.some(isBehind)) {
+      if (this.#context.isGame) return PILL_PLACE.ahead;
+      if (isDot) return PILL_PLACE.ended;
+    }
     const progress = this.#setting.getProgress(message) ?? PILL_PLACE.waiting;
     return clamp(progress, PILL_PLACE.waiting, PILL_PLACE.ended);
   }
@@ -213,7 +217,7 @@ class KeyframeBuilder {
     // where it would wait, which is under its pill if it has one. One in flight stays where it was
     // last seen, or else goes there. A lost one ends a little farther on, so that its cross shows.
     const isInFocus = this.#focused.includes(message);
-    const fallback = isInFocus ? this.#getIdealPlace(message) : findWaitingPlace(message);
+    const fallback = isInFocus ? this.#getIdealPlace(message, true) : findWaitingPlace(message);
     const home = this.#pills.get(message)?.fraction ?? fallback;
     const progress = this.#setting.getProgress(message);
     if (!outcome) return progress ?? clamp(home, DOT_PLACE.min, DOT_PLACE.max);
