@@ -4,18 +4,24 @@ import { useState } from "preact/hooks";
 import { findGlyph, Picture, toTarget } from "#lab/panels/picture.tsx";
 import { findBlockedLinks } from "#lab/scene/network.ts";
 import type { Message } from "#lab/scene/types.ts";
+import { clamp } from "#lab/shared/values.ts";
 import { useSize } from "#lab/ui/hooks.ts";
 import { Popup } from "#lab/ui/popup.tsx";
 import { NARROW_WIDTH, type Target } from "#lab/views/view.ts";
 import type { LiveRun } from "./live_run.ts";
 import { Logs, Tally } from "./logs.tsx";
 import { MessageMenu, ServerMenu } from "./menus.tsx";
+import type { Progress } from "./progress.ts";
 import type { Action } from "./types.ts";
 
 // The legend. Python chooses each message's symbol, in `_get_symbol` of `raft_lab/scene.py`.
 const SYMBOLS = { "?": "vote request", "•": "heartbeat", "+": "entries", "✓": "yes", "−": "no" };
 const NEWS_TIME = 2.5; // how long a majority stays outlined, in simulated time
-const HEIGHT = { wide: 340, narrow: 284 }; // pixels
+// In pixels. Under a mission's text, the ring shrinks to leave the `rest` of the page in the window.
+const HEIGHTS = {
+  wide: { min: 300, max: 340, rest: 345 },
+  narrow: { min: 196, max: 284, rest: 450 },
+};
 
 interface Props {
   live: LiveRun;
@@ -28,12 +34,22 @@ interface Menu {
   message?: Message;
 }
 
-export function Cluster({ live }: Props) {
+/** Return the server that a pointer is on, even if a message is passing over it, or else the message. */
+function findTarget({ target, clientX, clientY }: MouseEvent) {
+  const root = (target as Element).getRootNode() as Document | ShadowRoot;
+  const elements = root.elementsFromPoint(clientX, clientY);
+  return toTarget(elements.find((element) => element.matches(".node .hit")) ?? target);
+}
+
+export function Cluster({ live, progress }: Props & { progress: Progress }) {
   const { ref, width } = useSize();
   const [menu, setMenu] = useState<Menu | null>(null);
   const { nodeCount, messages } = live.run.value;
   const node = menu?.target.node ?? 0;
   const layout = width < NARROW_WIDTH ? "narrow" : "wide";
+  const { min, max, rest } = HEIGHTS[layout];
+  const room = document.documentElement.clientHeight - rest;
+  const height = progress.hasBrief.value ? clamp(room, min, max) : max;
 
   function select(target: Target | null) {
     if (!target) {
@@ -45,7 +61,7 @@ export function Cluster({ live }: Props) {
   }
   /** Pause when the pointer presses a message, which would otherwise move away mid-click. */
   function pauseOnMessage(event: PointerEvent) {
-    if (toTarget(event.target)?.msg !== undefined) live.player.pause();
+    if (findTarget(event)?.msg !== undefined) live.player.pause();
   }
   function act(action: Action) {
     setMenu(null);
@@ -53,9 +69,9 @@ export function Cluster({ live }: Props) {
   }
   return (
     <div ref={ref} class="cl-cluster" onPointerDown={pauseOnMessage}>
-      <Ring live={live} height={HEIGHT[layout]} onSelect={select} />
+      <Ring live={live} height={height} onSelect={select} />
       <Tally live={live} />
-      <Logs live={live} layout={layout} />
+      <Logs live={live} layout={layout} note={progress.keyNote.value} />
       <p class="cl-symbols">
         {Object.entries(SYMBOLS).map(([symbol, text]) => (
           <span>
@@ -107,6 +123,7 @@ function Ring({ live, height, onSelect }: RingProps) {
       frame={frame}
       display={{ view: "ring", fields: run.names.map(() => ["current_term"]), isDetailed: true }}
       maxHeight={height}
+      findTarget={findTarget}
       onSelect={onSelect}
     />
   );

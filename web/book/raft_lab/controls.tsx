@@ -32,6 +32,7 @@ function TimeSlider({ live }: { live: LiveRun }) {
       type="range"
       aria-label="Time"
       step="any"
+      min={live.origin.value}
       max={isSeeking ? Math.max(live.latest.value, live.sought.value) : live.latest.value}
       value={isSeeking ? live.sought.value : live.time.value}
       onInput={({ currentTarget }) => live.seek(currentTarget.valueAsNumber)}
@@ -82,7 +83,7 @@ export function Settings({ live, draft, progress }: SettingsProps) {
   function restart(changes: Partial<Spec>) {
     setOpen(false);
     setChosen({ ...spec, ...changes });
-    live.restart(changes);
+    live.restart(changes, () => progress.begin(null));
   }
   function showFailure() {
     setOpen(false);

@@ -3,10 +3,9 @@
  *
  * Python computes an excerpt from a spec (settings, seed and timed actions) and returns the spec
  * with it. A change therefore takes effect only when Python has applied it. The components read
- * the signals of a `LiveRun`, and call `act`, `restart` and `seek`.
+ * the signals of a `LiveRun`, and call `act`, `prepare`, `restart` and `seek`.
  *
- * Most readers first crash the leader, often before Python has loaded. So the payload has one such
- * crash, recorded. It is an ordinary excerpt with its own spec, from which Python can carry on.
+ * If the page has a recording of the spec, Python isn't asked; see recordings.ts.
  *
  * All times here are simulated, and a picture's time on screen is the same number. A signal's
  * `value` is its current content, and whatever reads it is updated when it changes.
@@ -22,12 +21,24 @@ import { getErrorMessage, isMotionAllowed } from "#lab/shared/values.ts";
 import type { ElementRef } from "#lab/ui/hooks.ts";
 import { useServices } from "#lab/ui/services.ts";
 import { type Ask, type Tasks, useTasks } from "#lab/ui/tasks.ts";
-import type { Action, Excerpt, RaftLabPayload, Spec } from "./types.ts";
+import { Recordings } from "./recordings.ts";
+import type { Action, Excerpt, RaftLabPayload, Spec, TimedAction } from "./types.ts";
 
 const START_TIME = 5; // of a new run; skips half of the wait for the first timeout
 const PREFETCH = 20; // fetch the next excerpt when less simulated time than this remains
 const UNITS_PER_SECOND = 1.1; // simulated time, at normal speed; a message takes about 1.2
 const FAST_FORWARD = 5; // how many times faster a `Wait` plays
+
+type Fetch = (spec: Spec, time: number) => Promise<Excerpt>;
+
+/** A time in another run, at which the reader joins it. */
+interface Position {
+  excerpt: Excerpt;
+  time: number;
+  isPlaying?: boolean;
+  /** Called as part of the same update. */
+  onShown(): void;
+}
 
 export class LiveRun {
   /** The reader's changes, in the order of the clicks. */
@@ -36,7 +47,10 @@ export class LiveRun {
   readonly background: Tasks;
   readonly excerpt: Signal<Excerpt>;
   readonly #payload: RaftLabPayload;
-  readonly #isPythonReady: () => boolean;
+  readonly #recordings: Recordings;
+  readonly isPythonReady: () => boolean;
+  /** Where playback last paused by itself. A move made there starts it again. */
+  #restTime: number | null = null;
   /** While Python computes an excerpt, the time at which playback is held. Otherwise null. */
   readonly #heldAt = signal<number | null>(null);
   /** Its position is the simulated time. */
@@ -46,12 +60,20 @@ export class LiveRun {
     isGrowing: true,
   }));
   readonly time = this.player.position;
+  /** The time of a prepared position, or else 0. It is the left end of the slider. */
+  readonly origin = signal(0);
+  readonly isAtOrigin = computed(() => this.time.value === this.origin.value);
   /** The furthest time that the run has reached, which is the right end of the slider. */
   readonly latest = signal(START_TIME);
   /** The last time that the reader asked to see. */
   readonly sought = signal(START_TIME);
   /** Whether the reader has found out that a server has a menu, and used it. */
   readonly hasActedOnServer = signal(false);
+  readonly #unapplied = signal<Action[]>([]);
+  /** The moves that are waiting to take effect. One that failed or was canceled has no task. */
+  readonly queued = computed(() =>
+    this.#unapplied.value.filter(({ kind }) => this.tasks.isPending(kind)),
+  );
   /** A run that breaks a property, while the reader is looking at it. */
   readonly counterexample = signal<FigurePayload | null>(null);
 
@@ -88,10 +110,12 @@ export class LiveRun {
   readonly isFastForwarding = computed(() => {
     const time = this.time.value;
     const isMoving = this.player.playing.value && this.#heldAt.value === null;
-    return (
-      isMoving && this.excerpt.value.waits.some(({ start, end }) => start <= time && time < end)
-    );
+    return isMoving && this.#waits.value.some(({ start, end }) => start <= time && time < end);
   });
+  /** A crash that is part of a prepared position doesn't hurry the reader. */
+  readonly #waits = computed(() =>
+    this.excerpt.value.waits.filter(({ start }) => start > this.origin.value),
+  );
   readonly #isPast = ({ time }: { time: number }) => time <= this.time.value;
 
   constructor(
@@ -103,7 +127,8 @@ export class LiveRun {
     this.#payload = payload;
     this.tasks = tasks;
     this.background = background;
-    this.#isPythonReady = isPythonReady;
+    this.isPythonReady = isPythonReady;
+    this.#recordings = new Recordings(payload);
     this.excerpt = signal(payload.excerpt);
     this.player.seek(payload.time ?? START_TIME);
     this.latest.value = this.time.value;
@@ -116,24 +141,64 @@ export class LiveRun {
       this.tasks.warn("This run has stopped. Rewind it or start over.");
       return;
     }
-    this.tasks.enqueue(action.kind, "change this run", (ask) => {
-      const recording = this.#findRecording(action);
-      if (recording) return this.#show(recording.excerpt, recording.time, { isChanged: true });
+    this.#unapplied.value = [...this.queued.value, action];
+    this.tasks.enqueue(action.kind, "change this run", async (ask) => {
+      const wasResting = this.time.value === this.#restTime;
       const earlier = this.excerpt.value.spec.actions.filter(this.#isPast);
       // The scene's times are rounded to thousandths. Acting two thousandths from now puts the
       // action after every step that the reader has seen, whichever way its time was rounded.
-      const time = Math.round(this.time.value * 1000 + 2) / 1000;
-      return this.#load(ask, time, { actions: [...earlier, { ...action, time }] });
+      const now = Math.round(this.time.value * 1000 + 2) / 1000;
+      const time = (await this.#findStandInTime(earlier, action)) ?? now;
+      await this.#load(ask, time, { actions: [...earlier, { ...action, time }] });
+      this.#unapplied.value = this.#unapplied.value.filter((other) => other !== action);
+      if (wasResting) this.player.play();
     });
   }
+  /** Go to the position that `find` returns, and drop any moves that are waiting for Python. */
+  prepare(find: (fetch: Fetch) => Promise<Position>) {
+    this.tasks.reset();
+    this.player.pause();
+    this.tasks.enqueue("prepare", "set this up", async (ask) => {
+      const position = await find((spec, time) => this.#fetch(ask, spec, time));
+      const { excerpt, time, isPlaying, onShown } = position;
+      batch(() => {
+        this.#heldAt.value = null;
+        this.#show(excerpt, time, { isChanged: true });
+        this.origin.value = time;
+        this.rest(time);
+        if (isPlaying) this.player.play();
+        onShown();
+      });
+    });
+  }
+  /** Go back to the run with which the playground opened. */
+  reopen(onShown: () => void) {
+    this.prepare(async () => ({
+      excerpt: this.#payload.excerpt,
+      time: this.#payload.time ?? START_TIME,
+      isPlaying: isMotionAllowed(),
+      onShown: () => {
+        this.#forgetPosition();
+        onShown();
+      },
+    }));
+  }
   /** Start a new run, with some settings changed. */
-  restart(settings: Partial<Spec>) {
+  restart(settings: Partial<Spec>, onShown: () => void) {
     this.tasks.enqueue("start", "start another run", async (ask) => {
-      // If a failure paused the old run, and not the reader, the new one should play.
-      const hadStopped = this.stop.value;
+      // If the old run paused by itself, the new one should play.
+      const hadStopped = this.stop.value || this.time.value === this.#restTime;
       await this.#load(ask, START_TIME, { ...settings, actions: [] });
+      this.#forgetPosition();
+      onShown();
       if (hadStopped && isMotionAllowed()) this.player.play();
     });
+  }
+  /** Pause at a time, until the reader makes a move or presses Play. */
+  rest(time: number) {
+    this.player.seek(time);
+    this.latest.value = time;
+    this.#restTime = time;
   }
   /** Pause, and show a time, which may be outside the excerpt. */
   seek(time: number) {
@@ -162,27 +227,40 @@ export class LiveRun {
   /** Return the seconds that playback takes from a whole-numbered time to the next. */
   #getDuration(from: number) {
     const to = from + 1;
-    const isFast = this.excerpt.value.waits.some(({ start, end }) => start < to && to <= end);
+    const isFast = this.#waits.value.some(({ start, end }) => start < to && to <= end);
     return (isFast ? 1 / FAST_FORWARD : 1) / UNITS_PER_SECOND;
   }
 
-  /** Return the recorded crash and its time, if it should stand in for an action now. */
-  #findRecording({ kind, node }: Action) {
-    const { excerpt: opening, crash, time: openingTime = START_TIME } = this.#payload;
-    if (!crash || this.#isPythonReady()) return null;
-    const recorded = crash.spec.actions.at(-1)!;
-    if (kind !== recorded.kind || node !== recorded.node) return null;
-    const isRewound = this.excerpt.value === crash && !this.#isPast(recorded);
-    const isUnchanged = this.excerpt.value === opening || isRewound;
-    if (!isUnchanged || this.time.value < openingTime) return null;
-    return { excerpt: crash, time: recorded.time };
+  #forgetPosition() {
+    this.origin.value = 0;
+    this.#restTime = null;
+  }
+
+  /**
+   * While Python loads, return the time at which an action was recorded, if that can stand in for
+   * now: nothing of note happens in between, and no election is under way.
+   */
+  async #findStandInTime(actions: TimedAction[], action: Action) {
+    const now = this.time.value;
+    if (this.isPythonReady() || now < (this.#payload.time ?? START_TIME)) return;
+    if (this.run.value.states[this.k.value].some(({ status }) => status === "candidate")) return;
+    const { spec, notes } = this.excerpt.value;
+    const recorded = await this.#recordings.findTime({ ...spec, actions }, action);
+    if (recorded === undefined) return;
+    const from = Math.min(now, recorded);
+    const to = Math.max(now, recorded);
+    if (!notes.some(({ time }) => from < time && time < to)) return recorded;
+  }
+  async #fetch(ask: Ask, spec: Spec, time: number) {
+    const recording = await this.#recordings.find(spec, time);
+    return recording ?? fetchExcerpt(ask, spec, time);
   }
 
   /** Go to a time in a new excerpt, of this run or of one with `changes` to its spec. */
   async #load(ask: Ask, time: number, changes?: Partial<Spec>) {
     this.#heldAt.value = this.time.value;
     const spec = { ...this.excerpt.value.spec, ...changes };
-    const excerpt = await fetchExcerpt(ask, spec, time).finally(() => {
+    const excerpt = await this.#fetch(ask, spec, time).finally(() => {
       this.#heldAt.value = null;
     });
     this.#show(excerpt, time, { isChanged: !!changes });
@@ -227,12 +305,12 @@ export function useLiveRun(ref: ElementRef, payload: RaftLabPayload) {
     live.latest.value = Math.max(live.latest.peek(), live.time.value);
   });
   usePrefetch(live);
-  useEffect(() => preload?.(), []); // Nearly every click needs Python.
+  useEffect(() => preload?.(), []); // Most moves in the sandbox need Python.
   return live;
 }
 
 /** Fetch the next excerpt ahead of playback. A failure is reported when playback gets there. */
-function usePrefetch({ tasks, background, excerpt, player, time }: LiveRun) {
+function usePrefetch({ tasks, background, excerpt, player, time, origin, isPythonReady }: LiveRun) {
   // A prefetch that failed: the excerpt that it was to follow, and the error message.
   const failure = useSignal<{ after: Excerpt; text: string } | null>(null);
 
@@ -249,6 +327,7 @@ function usePrefetch({ tasks, background, excerpt, player, time }: LiveRun) {
   useSignalEffect(() => {
     const remaining = excerpt.value.end - time.value;
     if (!player.playing.value || tasks.isPending() || remaining >= PREFETCH) return;
+    if (origin.value && !isPythonReady() && remaining > 0) return; // A mission may never need it.
     if (excerpt.value.stop) {
       // There is no next excerpt.
       if (remaining === 0) player.pause();

@@ -3,12 +3,14 @@
 import { useLayoutEffect } from "preact/hooks";
 import { getRuler } from "#lab/panels/picture.tsx";
 import { chipsText } from "#lab/scene/chips.ts";
-import type { NodeState } from "#lab/scene/types.ts";
+import type { Run } from "#lab/scene/run.ts";
+import type { Focus, LogChange, NodeState } from "#lab/scene/types.ts";
 import { useSize } from "#lab/ui/hooks.ts";
 import { createLogPanel } from "#lab/views/logs/panel.ts";
 import { getField } from "#lab/views/nodes.ts";
 import { attrs, svg } from "#lab/views/svg.ts";
 import type { LiveRun } from "./live_run.ts";
+import type { Note, NotedEntry } from "./types.ts";
 
 // Pitches are in pixels. A low row has its text on one line, which takes a wider column.
 const GRIDS = { wide: { rowPitch: 37 }, narrow: { rowPitch: 21, maxColumns: 4 } };
@@ -47,22 +49,63 @@ export function Tally({ live }: { live: LiveRun }) {
   );
 }
 
+/** Return a run whose logs end where an entry is still in view, in a table of some columns. */
+function scrollToEntry(run: Run, entry: NotedEntry, columns: number): Run {
+  const changes = run.logs!.changes.filter(
+    ([_step, _node, index]) => index < entry.index + columns,
+  );
+  return { ...run, logs: { ...run.logs!, changes } };
+}
+
+/** Return a run whose logs have an entry back in its old places at step k, to be struck out. */
+function restoreEntry(run: Run, { index, term, command, servers }: NotedEntry, k: number): Run {
+  const restored = servers.map((node): LogChange => [k, node, index, `T${term}`, command]);
+  return { ...run, logs: { ...run.logs!, changes: [...run.logs!.changes, ...restored] } };
+}
+
+const listCells = ({ index, servers }: NotedEntry): Focus["fields"] =>
+  servers.map((node) => [node, `log[${index}]`]);
+
+/** Strike out the entries that are outlined. A label ends with its entry's status. */
+function strikeOut(table: Element, status: string) {
+  for (const entry of table.querySelectorAll(".entry.named")) {
+    entry.classList.add("struck");
+    const label = entry.getAttribute("aria-label")!;
+    entry.setAttribute("aria-label", label.replace(/[^,]*$/, ` ${status}`));
+  }
+}
+
+interface LogsProps {
+  live: LiveRun;
+  layout: keyof typeof GRIDS;
+  /** If this has an entry, it is struck out, or outlined if a refusal has saved it. */
+  note?: Note;
+}
+
 /** The servers' logs as aligned rows, drawn by the same panel as in a figure. */
-export function Logs({ live, layout }: { live: LiveRun; layout: keyof typeof GRIDS }) {
+export function Logs({ live, layout, note }: LogsProps) {
   const { ref, width } = useSize();
   const run = live.run.value;
   const k = live.k.value;
   useLayoutEffect(() => {
     if (!width) return;
     const ruler = getRuler(ref.current!);
-    const { height, draw } = createLogPanel({ run, ruler }, { width, ...GRIDS[layout] });
+    const createPanel = (run: Run) => createLogPanel({ run, ruler }, { width, ...GRIDS[layout] });
+    const entry = note?.entry;
+    const isGone = entry && note.kind !== "refused";
+    let shown = run;
+    if (entry) shown = scrollToEntry(shown, entry, createPanel(run).columns);
+    if (isGone) shown = restoreEntry(shown, entry, k);
+    const { height, draw } = createPanel(shown);
+    const table = draw(k, entry ? listCells(entry) : []);
+    if (isGone) strikeOut(table, note.kind);
     ref.current!.replaceChildren(
       svg(
         "svg.cl-network.cl-logs",
         attrs({ viewBox: `0 0 ${width} ${height}`, height, role: "group", "aria-label": "Logs" }),
-        draw(k),
+        table,
       ),
     );
-  }, [run, k, width, layout]);
+  }, [run, k, width, layout, note]);
   return <div ref={ref} class="cl-log-table" />;
 }

@@ -52,7 +52,10 @@ export function ServerMenu({ live, node, onAction }: MenuProps & { node: number 
         Block messages to
         {run.names.map((name, to) => to !== node && renderLink(name, to))}
       </div>
-      <Fields fields={fields} />
+      <details>
+        <summary>Fields</summary>
+        <Fields fields={fields} />
+      </details>
     </>
   );
 }

@@ -24,7 +24,7 @@ import type { RaftLabPayload } from "./types.ts";
 export function RaftLab({ payload }: WidgetProps<RaftLabPayload>) {
   const ref = useRef<HTMLElement>(null);
   const live = useLiveRun(ref, payload);
-  const progress = useProgress(live.notes.value);
+  const progress = useProgress(live);
   const counterexample = live.counterexample.value;
   const { own } = live.excerpt.value.spec;
   useDraftSync();
@@ -39,11 +39,11 @@ export function RaftLab({ payload }: WidgetProps<RaftLabPayload>) {
         tabindex={-1}
         {...SUPPRESS_SHORTCUTS}
       >
-        <Missions live={live} done={progress.done} />
-        <Cluster live={live} />
+        <Missions live={live} progress={progress} />
+        <Cluster live={live} progress={progress} />
         <div class="cl-footer">
           <div class="cl-playback">
-            <Story live={live} />
+            <Story live={live} progress={progress} />
             <Playback live={live} />
           </div>
           <Settings live={live} draft={findDraft(payload.drafts)} progress={progress} />

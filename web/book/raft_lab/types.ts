@@ -1,6 +1,6 @@
 /*
- * The JSON of the Raft playground. Python declares the same types in `spec.py`, `excerpt.py` and
- * `widget.py` of `consensus_book/chapters/replication/raft_lab`. All times are simulated.
+ * The JSON of the Raft playground. Python declares the same types in
+ * `consensus_book/chapters/replication/raft_lab`. All times are simulated.
  */
 
 import type { Link, Scene } from "#lab/scene/types.ts";
@@ -50,14 +50,29 @@ export interface Network {
   blocked: Link[];
 }
 
-/** A sentence about an event, and the ID of the mission that the event completes. */
+/** A log entry that is overwritten or lost, or that a refused candidate lacks. */
+export interface NotedEntry {
+  index: number;
+  term: number;
+  command: string;
+  /** In whose logs to mark it. */
+  servers: number[];
+}
+
+/** The ID of a mission, and the kind of note that wins it. */
+export type Goal = "split-vote" | "two-leaders" | "overwritten" | "lost";
+
+/** A sentence about an event. */
 export interface Note {
   time: number;
   text: string;
-  mission: string | null;
+  kind: Goal | "candidacy" | "elected" | "refused" | "other";
+  entry: NotedEntry | null;
+  /** A note replaces the earlier ones with its topic. */
+  topic: string | null;
 }
 
-/** The time from the crash of the only leader to the next timeout. */
+/** The time from crashing or cutting off the only leader to the next election. */
 export interface Wait {
   start: number;
   end: number;
@@ -73,9 +88,15 @@ export interface Rule {
 
 /** Something for the reader to bring about. */
 export interface Mission {
-  id: string;
+  id: Goal;
   title: string;
+  situation: string;
   hint: string;
+  lesson: string;
+  /** Its position is this run at `time`. */
+  spec: Spec;
+  time: number;
+  solution: TimedAction[];
 }
 
 /** The part of a run from time `start` to `end`, and the contents of the menus. */
@@ -104,6 +125,6 @@ export interface RaftLabPayload {
   excerpt: Excerpt;
   /** Where playback starts. The default is shortly before the first election. */
   time?: number;
-  /** The same run with a crash of its leader as the last action, to play while Python loads. */
-  crash?: Excerpt;
+  /** The excerpts that play while Python loads, compressed. */
+  packed?: string;
 }

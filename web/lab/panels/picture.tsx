@@ -61,6 +61,8 @@ interface Props {
   zoom?: number;
   /** Whether acting on a node or a message takes Python, which selecting one then starts. */
   needsPython?: boolean;
+  /** Return what a pointer is on. The default is whatever is drawn on top. */
+  findTarget?(event: MouseEvent): Target | null;
   /** Called with null for a click on the background. */
   onSelect?(target: Target | null): void;
   onHover?(target: Target | null): void;
@@ -75,6 +77,7 @@ export function Picture(props: Props) {
     maxHeight = Infinity,
     zoom = 1,
     needsPython = true,
+    findTarget = (event) => toTarget(event.target),
     onSelect,
     onHover,
   } = props;
@@ -106,7 +109,7 @@ export function Picture(props: Props) {
   }
   function handlePress(event: PointerEvent) {
     const isMainButton = !event.button;
-    pressed.current = isMainButton ? toTarget(event.target) : null;
+    pressed.current = isMainButton ? findTarget(event) : null;
   }
   function handleRelease(event: PointerEvent) {
     // The browser sends no click if the element was redrawn while the mouse button was down. So

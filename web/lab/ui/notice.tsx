@@ -19,8 +19,14 @@ export function ProgressBar({ fraction }: { fraction?: number }) {
   );
 }
 
+interface NoticeProps {
+  tasks: Tasks;
+  canCancel?: boolean;
+  retryLabel?: string;
+}
+
 /** The progress of a widget's tasks, or the reason why one failed. */
-export function Notice({ tasks, canCancel = true }: { tasks: Tasks; canCancel?: boolean }) {
+export function Notice({ tasks, canCancel = true, retryLabel = "Try again" }: NoticeProps) {
   const ref = useKeptFocus();
   const status = tasks.status.value;
   return (
@@ -28,7 +34,7 @@ export function Notice({ tasks, canCancel = true }: { tasks: Tasks; canCancel?: 
       {status?.isBusy && <ProgressBar fraction={status.fraction} />}
       {status && <span>{status.text}</span>}
       {status?.isBusy && canCancel && <button onClick={() => tasks.cancel()}>Cancel</button>}
-      {status?.retry && <button onClick={status.retry}>Try again</button>}
+      {status?.retry && <button onClick={status.retry}>{retryLabel}</button>}
       {status?.isError && (
         <Button icon="close" class="cl-dismiss" label="Dismiss" onClick={() => tasks.dismiss()} />
       )}

@@ -23,8 +23,8 @@ interface PanelOptions {
 }
 
 /**
- * Return the panel's height, and a function that draws it after step k, with its corner at the
- * origin.
+ * Return the panel's number of columns, its height, and a function that draws it after step k, with
+ * its corner at the origin.
  */
 export function createLogPanel(context: Pick<Context, "run" | "ruler">, options: PanelOptions) {
   const { run, ruler } = context;
@@ -42,6 +42,7 @@ export function createLogPanel(context: Pick<Context, "run" | "ruler">, options:
     return svg("text.owner", attrs({ x: NAME_WIDTH / 2, y: getRowY(node) + 5 }), name);
   }
   return {
+    columns,
     height: HEADING_HEIGHT + servers.length * rowPitch,
     draw: (k: number, named?: Focus["fields"]) => g(servers.map(drawName), table.draw(k, named)),
   };

@@ -8,13 +8,14 @@ from bisect import bisect_left
 from typing import TypedDict
 
 from consensus_book.chapters.replication.raft_lab.failures import Stop
-from consensus_book.chapters.replication.raft_lab.narration import Mission, Note, narrate, read_state
+from consensus_book.chapters.replication.raft_lab.missions import Mission
+from consensus_book.chapters.replication.raft_lab.narration import Note, narrate, read_state
 from consensus_book.chapters.replication.raft_lab.scene import build_playground_scene
 from consensus_book.chapters.replication.raft_lab.servers import Servers
 from consensus_book.chapters.replication.raft_lab.simulation import MAX_RUN_EVENTS, Link, NetworkState, simulate_actions
 from consensus_book.chapters.replication.raft_lab.spec import CLUSTER_SIZES, Spec
 from consensus_book.chapters.replication.raft_lab.variants import VARIANTS
-from consensus_lab import Crash, ProtocolError, Run, System, Timeout
+from consensus_lab import ProtocolError, Run, System
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft import with_history
 from consensus_lab.viz.scene.types import Scene
@@ -37,7 +38,7 @@ class Network(TypedDict):
 
 
 class Wait(TypedDict):
-    """The time from the crash of the only leader to the next timeout. Playback fast-forwards through it."""
+    """The time from crashing or cutting off the only leader to the next election. Playback fast-forwards it."""
 
     start: float
     end: float
@@ -96,7 +97,7 @@ def build_excerpt(servers: Servers, spec: Spec, start: float, end: float) -> Exc
         "timeout": max(Raft.timeouts),
         "networks": [_describe_network(network) for network in networks],
         "notes": notes,
-        "waits": _list_waits(run),
+        "waits": _list_waits(run, spec, notes),
         "sizes": CLUSTER_SIZES,
         "rules": [{"name": name, "group": variant.group} for name, variant in VARIANTS.items()],
         "missions": servers.missions,
@@ -108,15 +109,18 @@ def _add_history(system: System) -> System:
     return system.replace(protocol=with_history(system.classes[0]), n=system.n)
 
 
-def _list_waits(run: Run) -> list[Wait]:
+def _list_waits(run: Run, spec: Spec, notes: list[Note]) -> list[Wait]:
+    ends = [note["time"] for note in notes if note["kind"] == "candidacy"]
+    ends += [action["time"] for action in spec["actions"] if action["kind"] == "reconnect"]
     waits: list[Wait] = []
-    start = None
-    for step, (time, event) in enumerate(zip(run.times, run.events), 1):
-        if isinstance(event, Crash) and _list_leaders(run, step - 1) == [event.node]:
-            start = time
-        elif isinstance(event, Timeout) and start is not None:
-            waits.append({"start": round(start, 3), "end": round(time, 3)})
-            start = None
+    for action in spec["actions"]:
+        if action["kind"] not in ("crash", "isolate"):
+            continue
+        start = action["time"]
+        leaders = _list_leaders(run, bisect_left(run.times, start))
+        later_ends = [end for end in ends if end > start]
+        if leaders == [action.get("node")] and later_ends:
+            waits.append({"start": start, "end": min(later_ends)})
     return waits
 
 

@@ -1,15 +1,17 @@
 """Narrate the notable events of a Raft run, and recognize the playground's missions among them.
 
-A *note* is one sentence under the picture. A *mission* is a goal for the reader, which is done once a note names it.
+A *note* is one sentence under the picture. Its *kind* tells the browser what happened, whatever the wording.
 The notes have to be true of a reader's Raft too, so they rely only on the four messages and the four given fields.
 """
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator
-from typing import Any, NamedTuple, TypedDict
+from typing import Any, Literal, NamedTuple, TypedDict
 
+from consensus_book.chapters.replication.raft_bugs import VotesBlindly
+from consensus_book.chapters.replication.raft_lab.missions import Goal
 from consensus_book.chapters.replication.raft_lab.votes import Votes
-from consensus_lab import Crash, Propose, Restart, Run, Timeout
+from consensus_lab import Crash, Deliver, Propose, Restart, Run, Timeout
 from consensus_lab.model.values.text import join_words, show
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft import RequestVote, RequestVoteReply
@@ -17,46 +19,19 @@ from consensus_lab.protocols.raft.messages import NoOp
 
 State = dict[str, Any]  # a server's fields
 Item = tuple[int, Any]  # a log's (term, entry)
+Kind = Goal | Literal["candidacy", "elected", "refused", "other"]
 
 # Stand-ins for the four given fields. A reader's server may create them in `start`, and then lacks them after a crash.
 BLANK = {"role": "follower", "current_term": 0, "log": (), "commit_index": 0}
 
 
-class Mission(TypedDict):
-    """Something for the reader to bring about."""
+class NotedEntry(TypedDict):
+    """A log entry that is overwritten or lost, or that a refused candidate lacks."""
 
-    id: str
-    title: str
-    hint: str
-
-
-MISSIONS: list[Mission] = [
-    {
-        "id": "split-vote",
-        "title": "Split a vote",
-        "hint": "Pause, and crash the leader. Make three of the others time out now, and press Play. Can you do it "
-        "with only two?",
-    },
-    {
-        "id": "two-leaders",
-        "title": "Get two leaders at once",
-        "hint": "A leader steps down only when it hears of a later term. Cut it off, and wait for the others to "
-        "elect a new one. That takes a majority, so restart any that have crashed.",
-    },
-    {
-        "id": "overwritten",
-        "title": "Get an entry overwritten",
-        "hint": "Get two leaders, as in mission 2. Click each of them and send it a command. Then reconnect the old "
-        "leader. Its entry is overwritten, though it may retry that command afterward.",
-    },
-    {
-        "id": "lost",
-        "title": "Lose a committed entry",
-        "hint": "Voters refuse a candidate whose log is behind. Turn off “Check the candidate's log,” below, to start "
-        "over without that rule. Crash a follower and commit a command. Pause, restart it, make it time out, and send "
-        "a command once it leads.",
-    },
-]
+    index: int
+    term: int
+    command: str
+    servers: list[int]  # in whose logs to mark it
 
 
 class Note(TypedDict):
@@ -64,14 +39,18 @@ class Note(TypedDict):
 
     time: float
     text: str
-    mission: str | None  # the ID of the mission that the event completes
+    kind: Kind
+    entry: NotedEntry | None
+    topic: str | None  # a note replaces the earlier ones with its topic
 
 
 class _Sentence(NamedTuple):
     """A note without its time."""
 
     text: str
-    mission: str | None = None
+    kind: Kind = "other"
+    entry: NotedEntry | None = None
+    topic: str | None = None
 
 
 def read_state(run: Run, step: int, node: int) -> State:
@@ -80,11 +59,11 @@ def read_state(run: Run, step: int, node: int) -> State:
 
 
 def narrate(run: Run) -> Iterator[Note]:
-    """Yield a note for each election, split vote, command, commit, crash, restart and overwritten or lost entry."""
+    """Yield a note for each election, refusal, split vote, command, commit, crash, restart, overwrite and loss."""
     narrator = _Narrator(run)
     for step, time in enumerate(run.times, 1):
-        for text, mission in narrator.describe(step):
-            yield {"time": round(time, 3), "text": text, "mission": mission}
+        for text, kind, entry, topic in narrator.describe(step):
+            yield {"time": round(time, 3), "text": text, "kind": kind, "entry": entry, "topic": topic}
 
 
 class _Narrator:
@@ -97,11 +76,15 @@ class _Narrator:
         self.election_ends = _find_election_ends(run)
         self.servers = [read_state(run, 0, node) for node in run.system.nodes]  # after the latest step
         self.committed: dict[int, Item] = {}  # by index, what any server has committed
+        self.dropped: list[tuple[int, int, Item]] = []  # each server, index and item that has left a log
+        self.refusers: dict[str, set[str]] = defaultdict(set)  # by topic
 
     def describe(self, step: int) -> Iterator[_Sentence]:
         """Yield what there is to say about a step."""
         event = self.run.events[step - 1]
         node = event.node
+        if isinstance(event, Deliver) and isinstance(event.envelope.message, RequestVote) and self._refuses_vote(step):
+            yield self._describe_refusal(step, node, event.envelope.sender, event.envelope.message)
         is_unchanged = self.run.configurations[step].has_same_state(self.run.configurations[step - 1], node)
         if is_unchanged and step not in self.election_ends and not isinstance(event, Propose):
             return
@@ -111,7 +94,7 @@ class _Narrator:
         yield from self._describe_event(step, before, after)
         if step in self.election_ends:
             yield from self._describe_split_vote(step, self.election_ends[step])
-        yield from _describe_overwrites(self.names[node], before, after)
+        yield from self._track_overwrites(node, before, after)
         yield from self._track_commits(self.names[node], before, after)
         yield from self._track_losses(before)
 
@@ -128,7 +111,7 @@ class _Narrator:
         elif isinstance(event, Propose):
             yield self._describe_command(event, after)
         elif isinstance(event, Timeout) and self._asks_for_votes(step):
-            yield _Sentence(f"{name} times out and asks for votes in term {term}.")
+            yield _Sentence(f"{name} times out and asks for votes in term {term}.", "candidacy")
         elif is_leader and not was_leader:
             yield self._describe_new_leader(step, event.node, term)
         elif was_leader and not is_leader:
@@ -139,6 +122,45 @@ class _Narrator:
 
     def _asks_for_votes(self, step: int) -> bool:
         return any(isinstance(message, RequestVote) for _, message in self.run.reaction(step).sent)
+
+    def _refuses_vote(self, step: int) -> bool:
+        sent = self.run.reaction(step).sent
+        return any(isinstance(message, RequestVoteReply) and not message.vote_granted for _, message in sent)
+
+    def _describe_refusal(self, step: int, voter: int, candidate: int, request: RequestVote) -> _Sentence:
+        """Say why a voter says no. Refusals come too fast to read, so name all who have had the same reason."""
+        name = self.names[candidate]
+        entry = None
+        if request.term < self.servers[voter]["current_term"]:
+            reason = f", because term {request.term} is over"
+        elif self._fails_log_check(voter, request):
+            reason = f", because {name}'s log is behind"
+            entry = self._find_missing_entry(candidate)
+        elif set(self.votes.list_candidates(step, voter, request.term)) - {candidate}:
+            reason = ", because a server votes only once per term"
+        else:  # A reader's server may refuse when Raft wouldn't.
+            reason = ""
+        topic = f"{name} in term {request.term}{reason}"
+        self.refusers[topic].add(self.names[voter])
+        voters = join_words(sorted(self.refusers[topic]))
+        return _Sentence(f"{voters} won't vote for {name}{reason}.", "refused", entry, topic)
+
+    def _fails_log_check(self, voter: int, request: RequestVote) -> bool:
+        log = self.servers[voter]["log"]
+        if not log or issubclass(self.run.system.classes[voter], VotesBlindly):
+            return False
+        last_term, _ = log[-1]
+        return (request.last_log_term, request.last_log_index) < (last_term, len(log))
+
+    def _find_missing_entry(self, node: int) -> NotedEntry | None:
+        """Return the first committed entry that a server lacks."""
+        for index, item in sorted(self.committed.items()):
+            if not _has_entry(self.servers[node], index, item):
+                return _note_entry(index, item, self._list_holders(index, item))
+        return None
+
+    def _list_holders(self, index: int, item: Item) -> list[int]:
+        return [node for node, server in enumerate(self.servers) if _has_entry(server, index, item)]
 
     def _describe_command(self, event: Propose, after: State) -> _Sentence:
         command = show(event.value)
@@ -158,7 +180,7 @@ class _Narrator:
             if node != leader and server["role"] == "leader" and node not in crashed:
                 rival = f"{self.names[node]} still leads term {server['current_term']}"
                 return _Sentence(f"{elected}, but {rival}.", "two-leaders")
-        return _Sentence(f"{elected}.")
+        return _Sentence(f"{elected}.", "elected")
 
     def _describe_split_vote(self, step: int, term: int) -> Iterator[_Sentence]:
         """Describe an election that has ended, if several candidates shared the votes and none has a majority."""
@@ -175,6 +197,17 @@ class _Narrator:
             text = f"Split vote: {tally}, but it takes {majority}. The next timeout starts a new election."
             yield _Sentence(text, "split-vote")
 
+    def _track_overwrites(self, node: int, before: State, after: State) -> Iterator[_Sentence]:
+        """Record the entries that leave a server's log, and describe those whose place another has taken."""
+        for index, old in enumerate(before["log"], 1):
+            if _has_entry(after, index, old):
+                continue
+            self.dropped.append((node, index, old))
+            if index <= len(after["log"]):
+                new = after["log"][index - 1]
+                text = f"{self.names[node]} overwrites {_format(old)} with {_format(new)} at index {index}."
+                yield _Sentence(text, "overwritten", _note_entry(index, old, [node]))
+
     def _track_commits(self, name: str, before: State, after: State) -> Iterator[_Sentence]:
         """Record the entries that a server commits. One that takes another's place means that the other is lost."""
         start = before["commit_index"]
@@ -184,15 +217,20 @@ class _Narrator:
             if earlier is None:
                 yield _Sentence(f"{name} commits {_format(item)} at index {index}.")
             elif earlier != item:
-                text = f"{_format(earlier)} was committed, but it's lost: {name} commits {_format(item)} in its place."
-                yield _Sentence(text, "lost")
+                yield self._describe_loss(index, earlier, f"{name} commits {_format(item)} in its place")
 
     def _track_losses(self, before: State) -> Iterator[_Sentence]:
         """Forget each committed entry of which a server has just dropped the last copy."""
         for index, item in enumerate(before["log"], 1):
-            if self.committed.get(index) == item and not any(_has_entry(other, index, item) for other in self.servers):
+            if self.committed.get(index) == item and not self._list_holders(index, item):
                 del self.committed[index]
-                yield _Sentence(f"{_format(item)} was committed, but it's lost: no log has it now.", "lost")
+                yield self._describe_loss(index, item, "no log has it now")
+
+    def _describe_loss(self, index: int, item: Item, evidence: str) -> _Sentence:
+        servers = {node for node in self.run.system.nodes if (node, index, item) in self.dropped}
+        servers.update(self._list_holders(index, item))
+        text = f"{_format(item)} was committed, but it's lost: {evidence}."
+        return _Sentence(text, "lost", _note_entry(index, item, sorted(servers)))
 
 
 def _find_election_ends(run: Run) -> dict[int, int]:
@@ -210,10 +248,9 @@ def _find_election_ends(run: Run) -> dict[int, int]:
     return {step: term for term, step in last_steps.items() if term not in unfinished}
 
 
-def _describe_overwrites(name: str, before: State, after: State) -> Iterator[_Sentence]:
-    for index, (old, new) in enumerate(zip(before["log"], after["log"]), 1):
-        if old != new:
-            yield _Sentence(f"{name} overwrites {_format(old)} with {_format(new)} at index {index}.", "overwritten")
+def _note_entry(index: int, item: Item, servers: list[int]) -> NotedEntry:
+    term, _ = item
+    return {"index": index, "term": term, "command": _format(item, no_op="no-op"), "servers": servers}
 
 
 def _has_entry(server: State, index: int, item: Item) -> bool:
@@ -221,8 +258,8 @@ def _has_entry(server: State, index: int, item: Item) -> bool:
     return index <= len(log) and log[index - 1] == item
 
 
-def _format(item: Item) -> str:
+def _format(item: Item, no_op: str = "a no-op (an empty entry)") -> str:
     _, entry = item
     if entry is None or isinstance(entry, NoOp):
-        return "a no-op"
+        return no_op
     return show(getattr(entry, "command", entry))  # The book's Raft wraps a command in an entry.

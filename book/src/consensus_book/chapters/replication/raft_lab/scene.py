@@ -45,7 +45,7 @@ def build_playground_scene(servers: Servers, run: Run, skipped: int, networks: l
         candidates = [names[candidate] for candidate in votes.list_candidates(step, node, term)]
         if candidates:
             look["candidates"] = candidates
-            if not votes.has_heard_from_leader(step, node, term):
+            if not votes.has_known_leader(step, node, term):
                 _color_by_candidate(look, server, candidates[-1])
 
     # The scene's messages are in the same order as the run's records of them.

@@ -10,7 +10,7 @@ from typing import Protocol
 
 from consensus_book.challenges.raft.contract import draw_any, with_contract
 from consensus_book.chapters.replication.raft_lab.failures import Stop, stop_at_failure
-from consensus_book.chapters.replication.raft_lab.narration import MISSIONS, Mission
+from consensus_book.chapters.replication.raft_lab.missions import MISSIONS, Mission
 from consensus_book.chapters.replication.raft_lab.spec import Spec
 from consensus_book.chapters.replication.raft_lab.variants import get_variant
 from consensus_book.grading.adversary import FAULTS

@@ -18,7 +18,7 @@ def get_candidate(envelope: Envelope) -> int | None:
 
 
 class Votes:
-    """The votes cast in a run, and when each server first heard from a leader. A candidate votes for itself."""
+    """The votes cast in a run, and when each server learned who had won. A candidate votes for itself."""
 
     def __init__(self, run: Run) -> None:
         # By server and term:
@@ -30,15 +30,19 @@ class Votes:
             candidate = get_candidate(envelope)
             if candidate is not None:
                 self._votes[envelope.sender, term].append((record.sent, candidate))
-            elif isinstance(envelope.message, AppendEntries) and record.end and record.outcome == "deliver":
-                key = envelope.receiver, term
-                self._first_heard[key] = min(record.end, self._first_heard[key])
+            elif isinstance(envelope.message, AppendEntries):
+                self._learn_leader(record.sent, envelope.sender, term)
+                if record.end and record.outcome == "deliver":
+                    self._learn_leader(record.end, envelope.receiver, term)
+
+    def _learn_leader(self, step: int, node: int, term: int) -> None:
+        self._first_heard[node, term] = min(step, self._first_heard[node, term])
 
     def list_candidates(self, step: int, node: int, term: int) -> list[int]:
         """Return whom a server has voted for in a term, as of a step. Only a buggy one has more than one."""
         candidates = [candidate for sent, candidate in self._votes[node, term] if sent <= step]
         return list(dict.fromkeys(candidates))
 
-    def has_heard_from_leader(self, step: int, node: int, term: int) -> bool:
-        """Return whether a server has received an AppendEntries of a term, as of a step."""
+    def has_known_leader(self, step: int, node: int, term: int) -> bool:
+        """Return whether a server has sent or received an AppendEntries of a term, as of a step."""
         return self._first_heard[node, term] <= step
