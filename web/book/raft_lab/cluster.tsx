@@ -17,10 +17,10 @@ import type { Action } from "./types.ts";
 // The legend. Python chooses each message's symbol, in `_get_symbol` of `raft_lab/scene.py`.
 const SYMBOLS = { "?": "vote request", "•": "heartbeat", "+": "entries", "✓": "yes", "−": "no" };
 const NEWS_TIME = 2.5; // how long a majority stays outlined, in simulated time
-// In pixels. Under a mission's text, the ring shrinks to leave the `rest` of the page in the window.
+// In pixels. The ring shrinks to keep the `rest` of the page, and a mission's `brief`, in the window.
 const HEIGHTS = {
-  wide: { min: 300, max: 340, rest: 345 },
-  narrow: { min: 196, max: 284, rest: 450 },
+  wide: { min: 300, max: 340, rest: 301, brief: 44 },
+  narrow: { min: 182, max: 284, rest: 394, brief: 66 },
 };
 
 interface Props {
@@ -47,9 +47,9 @@ export function Cluster({ live, progress }: Props & { progress: Progress }) {
   const { nodeCount, messages } = live.run.value;
   const node = menu?.target.node ?? 0;
   const layout = width < NARROW_WIDTH ? "narrow" : "wide";
-  const { min, max, rest } = HEIGHTS[layout];
+  const { min, max, rest, brief } = HEIGHTS[layout];
   const room = document.documentElement.clientHeight - rest;
-  const height = progress.hasBrief.value ? clamp(room, min, max) : max;
+  const height = clamp(progress.hasBrief.value ? room - brief : room, min, max);
 
   function select(target: Target | null) {
     if (!target) {

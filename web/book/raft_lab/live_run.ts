@@ -49,7 +49,7 @@ export class LiveRun {
   readonly #payload: RaftLabPayload;
   readonly #recordings: Recordings;
   readonly isPythonReady: () => boolean;
-  /** Where playback last paused by itself. A move made there starts it again. */
+  /** Where the run was last paused for the reader. A move made there starts it again. */
   #restTime: number | null = null;
   /** While Python computes an excerpt, the time at which playback is held. Otherwise null. */
   readonly #heldAt = signal<number | null>(null);
@@ -165,7 +165,7 @@ export class LiveRun {
         this.#heldAt.value = null;
         this.#show(excerpt, time, { isChanged: true });
         this.origin.value = time;
-        this.rest(time);
+        this.#restTime = time;
         if (isPlaying) this.player.play();
         onShown();
       });
@@ -194,11 +194,11 @@ export class LiveRun {
       if (hadStopped && isMotionAllowed()) this.player.play();
     });
   }
-  /** Pause at a time, until the reader makes a move or presses Play. */
+  /** Pause at a time. If that interrupts playback, the reader's next move resumes it. */
   rest(time: number) {
+    if (this.player.playing.value) this.#restTime = time;
     this.player.seek(time);
     this.latest.value = time;
-    this.#restTime = time;
   }
   /** Pause, and show a time, which may be outside the excerpt. */
   seek(time: number) {

@@ -66,13 +66,24 @@ function restoreEntry(run: Run, { index, term, command, servers }: NotedEntry, k
 const listCells = ({ index, servers }: NotedEntry): Focus["fields"] =>
   servers.map((node) => [node, `log[${index}]`]);
 
-/** Strike out the entries that are outlined. A label ends with its entry's status. */
-function strikeOut(table: Element, status: string) {
-  for (const entry of table.querySelectorAll(".entry.named")) {
-    entry.classList.add("struck");
-    const label = entry.getAttribute("aria-label")!;
-    entry.setAttribute("aria-label", label.replace(/[^,]*$/, ` ${status}`));
-  }
+/** Return the command that a server has in an entry's place after step k, if it has another. */
+function findReplacement(run: Run, entry: NotedEntry, server: number, k: number) {
+  const change = run.logs!.changes.findLast(
+    ([step, node, index]) => step <= k && node === server && index === entry.index,
+  );
+  const [_step, _node, _index, stamp, command] = change ?? [];
+  return stamp === `T${entry.term}` && command === entry.command ? undefined : command;
+}
+
+/** Strike out a cell's command, and write any replacement after it, on one line or two. */
+function strikeOut(cell: Element, command: string, status: string, replacement?: string) {
+  const [first, second] = cell.querySelectorAll("text");
+  first.replaceChildren(svg("tspan", command));
+  if (second) second.textContent = replacement ?? "";
+  else if (replacement) first.append(` → ${replacement}`);
+  cell.classList.add("struck");
+  const label = cell.getAttribute("aria-label")!; // Its status comes after the last comma.
+  cell.setAttribute("aria-label", label.replace(/[^,]*$/, ` ${status}`));
 }
 
 interface LogsProps {
@@ -98,7 +109,12 @@ export function Logs({ live, layout, note }: LogsProps) {
     if (isGone) shown = restoreEntry(shown, entry, k);
     const { height, draw } = createPanel(shown);
     const table = draw(k, entry ? listCells(entry) : []);
-    if (isGone) strikeOut(table, note.kind);
+    if (isGone) {
+      table.querySelectorAll(".entry.named").forEach((cell, row) => {
+        const replacement = findReplacement(run, entry, entry.servers[row], k);
+        strikeOut(cell, entry.command, note.kind, replacement);
+      });
+    }
     ref.current!.replaceChildren(
       svg(
         "svg.cl-network.cl-logs",

@@ -1,7 +1,7 @@
 /* The row of missions. Below it is the *brief*: the current one's situation, hint or outcome. */
 
 import { useLayoutEffect, useState } from "preact/hooks";
-import { useKeptFocus } from "#lab/ui/hooks.ts";
+import { findFocused, NO_SCROLL, useKeptFocus } from "#lab/ui/hooks.ts";
 import { Icon } from "#lab/ui/icons.tsx";
 import { useServices } from "#lab/ui/services.ts";
 import type { LiveRun } from "./live_run.ts";
@@ -27,7 +27,11 @@ export function Missions({ live, progress }: Props) {
   const verb = spec.own ? "Hint" : "Start";
 
   useLayoutEffect(() => {
-    if (outcome) ref.current!.scrollIntoView({ block: "nearest" });
+    if (!outcome) return;
+    const row = ref.current!;
+    row.scrollIntoView({ block: "nearest" });
+    // The button that started playback is gone, so put the keyboard on the way forward.
+    if (findFocused(row)) row.querySelector<HTMLElement>(".cl-next")?.focus(NO_SCROLL);
   }, [outcome]);
 
   function renderButton(mission: Mission, index: number) {

@@ -71,8 +71,7 @@ function getInstruction(live: LiveRun, progress: Progress) {
   if (attempt?.isShown && progress.outcome.value)
     return `Solution: ${describeMoves(attempt.mission.solution, names)}.`;
   if (attempt?.isShown || attempt?.replay) return null;
-  if (attempt)
-    return live.isAtOrigin.value ? "Your move: click a server. Its ring is its timer." : null;
+  if (attempt) return live.isAtOrigin.value ? `Pick a server. ${attempt.mission.tip}` : null;
   return live.hasActedOnServer.value ? null : "Click a server to crash it or cut it off.";
 }
 

@@ -91,6 +91,7 @@ export interface Mission {
   id: Goal;
   title: string;
   situation: string;
+  tip: string;
   hint: string;
   lesson: string;
   /** Its position is this run at `time`. */

@@ -27,6 +27,7 @@ class Mission(TypedDict):
     id: Goal
     title: str
     situation: str
+    tip: str  # how to read the picture, in less than a line on a phone
     hint: str  # has to make sense in any position, because a reader's own Raft gets no prepared one
     lesson: str  # has to be true of any win with the rules of `spec`
     spec: Spec
@@ -51,6 +52,7 @@ MISSIONS: list[Mission] = [
         "id": "split-vote",
         "title": "Split a vote",
         "situation": "The leader has crashed, and B is asking for votes. Divide them, so that nobody gets three.",
+        "tip": "The ring around it is its timer.",
         "hint": "A candidate needs a rival. A server whose timer runs out asks for votes too, and votes for itself.",
         "lesson": "Raft is still safe: an election that nobody wins changes no log, and only costs time.",
         "spec": extend(OPENING, CRASH, _at(28.2, "timeout", B)),
@@ -61,6 +63,7 @@ MISSIONS: list[Mission] = [
         "id": "two-leaders",
         "title": "Get two leaders at once",
         "situation": "A's heartbeats keep the others from timing out. Get one of them elected while A still leads.",
+        "tip": "Each election starts a new term.",
         "hint": "A leader steps down only when it hears of a later term, so don't let it hear.",
         "lesson": "Raft is still safe: a majority has moved on, so the old leader can't commit a new command.",
         "spec": OPENING,
@@ -71,6 +74,7 @@ MISSIONS: list[Mission] = [
         "id": "overwritten",
         "title": "Get an entry overwritten",
         "situation": "A is cut off, and thinks it still leads. In two moves, make a server replace an entry in its log.",
+        "tip": "Each row is a log. T2 is term 2.",
         "hint": "A leader that's cut off still takes commands, but its log gives way when it returns.",
         "lesson": "Raft is still safe: that entry wasn't committed, so no client was told that it succeeded.",
         "spec": extend(OPENING, _at(24.2, "isolate", A), _at(25, "timeout", B), _at(28, "command", B)),
@@ -80,7 +84,9 @@ MISSIONS: list[Mission] = [
     {
         "id": "lost",
         "title": "Lose a committed entry",
-        "situation": "One rule is off: voters don't check a candidate's log. Nobody leads, and x=2 is committed. Erase it.",
+        "situation": "One rule is off: voters don't check a candidate's log. A crash has left no leader. "
+        "Erase x=2, which is committed.",
+        "tip": "A solid entry is committed.",
         "hint": "A leader makes every log match its own, so who would be the worst one to elect?",
         "lesson": "You broke Raft! A server that lacked the entry was elected, and replaced it.",
         "spec": extend(
@@ -88,9 +94,9 @@ MISSIONS: list[Mission] = [
             _at(24.85, "command", A),
             _at(25.85, "isolate", E),
             _at(29, "crash", A),
-            _at(29.5, "restart", A),
             _at(30, "command", E),  # A new leader overwrites nothing until it has an entry of its own.
             _at(32, "reconnect", E),
+            _at(32.1, "restart", A),
         ),
         "time": 32.498,
         "solution": [_at(32.5, "timeout", E)],

@@ -5,7 +5,7 @@ The notes have to be true of a reader's Raft too, so they rely only on the four 
 """
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any, Literal, NamedTuple, TypedDict
 
 from consensus_book.chapters.replication.raft_bugs import VotesBlindly
@@ -107,13 +107,14 @@ class _Narrator:
         if isinstance(event, Crash):
             yield _Sentence(f"{name} crashes.")
         elif isinstance(event, Restart):
-            yield _Sentence(f"{name} restarts.")
+            yield _describe_restart(name, after)
         elif isinstance(event, Propose):
             yield self._describe_command(event, after)
         elif isinstance(event, Timeout) and self._asks_for_votes(step):
             yield _Sentence(f"{name} times out and asks for votes in term {term}.", "candidacy")
         elif is_leader and not was_leader:
-            yield self._describe_new_leader(step, event.node, term)
+            appended = after["log"][len(before["log"]) :]
+            yield self._describe_new_leader(step, event.node, term, appended)
         elif was_leader and not is_leader:
             if term > before["current_term"] and not isinstance(event, Timeout):
                 yield _Sentence(f"{name} hears of term {term} and steps down.")
@@ -173,13 +174,16 @@ class _Narrator:
             return _Sentence(f"{receives} and will pass it on to a leader.")
         return _Sentence(f"{receives}, but isn't the leader.")
 
-    def _describe_new_leader(self, step: int, leader: int, term: int) -> _Sentence:
+    def _describe_new_leader(self, step: int, leader: int, term: int, appended: Sequence[Item]) -> _Sentence:
         elected = f"{self.names[leader]} is elected leader of term {term}"
         crashed = self.run.configurations[step].crashed
         for node, server in enumerate(self.servers):
             if node != leader and server["role"] == "leader" and node not in crashed:
                 rival = f"{self.names[node]} still leads term {server['current_term']}"
                 return _Sentence(f"{elected}, but {rival}.", "two-leaders")
+        if appended:
+            entries = join_words(map(_format, appended))
+            return _Sentence(f"{elected}, and appends {entries} to its log.", "elected")
         return _Sentence(f"{elected}.", "elected")
 
     def _describe_split_vote(self, step: int, term: int) -> Iterator[_Sentence]:
@@ -246,6 +250,12 @@ def _find_election_ends(run: Run) -> dict[int, int]:
         else:
             last_steps[message.term] = max(record.end, last_steps.get(message.term, 0))
     return {step: term for term, step in last_steps.items() if term not in unfinished}
+
+
+def _describe_restart(name: str, after: State) -> _Sentence:
+    if after["log"] and after["commit_index"] == 0:
+        return _Sentence(f"{name} restarts. Its entries are pale until it learns which of them are committed.")
+    return _Sentence(f"{name} restarts.")
 
 
 def _note_entry(index: int, item: Item, servers: list[int]) -> NotedEntry:
