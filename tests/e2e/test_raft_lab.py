@@ -2,6 +2,7 @@
 
 import random
 from itertools import permutations
+from math import cos, radians, sin
 from statistics import median
 
 import pytest
@@ -331,6 +332,33 @@ def test_python_loads_before_the_first_click_unless_data_is_saved(new_page, site
     if not save_data and not page.workers:
         page.wait_for_event("worker")
     assert len(page.workers) == (0 if save_data else 1)
+
+
+@pytest.mark.parametrize("width", [390, 900])
+def test_click_inside_a_server_opens_its_menu_under_a_message(open_lab, width):
+    page = open_lab(width=width)
+    skip(page, 10.05 - OPENING_TIME)  # A has just asked for votes.
+    box = page.locator(f'.node[data-node="{A}"] .body').bounding_box()
+    radius = box["width"] / 2
+    covered = 0
+    for degrees in range(0, 360, 30):
+        x = box["x"] + radius + (radius - 2) * cos(radians(degrees))
+        y = box["y"] + radius + (radius - 2) * sin(radians(degrees))
+        covered += page.evaluate("([x, y]) => !!document.elementFromPoint(x, y).closest('.msg')", [x, y])
+        page.mouse.click(x, y)
+        expect(page.locator(".cl-popup > b")).to_have_text("A: candidate")
+        page.keyboard.press("Escape")
+    assert covered
+
+
+def test_menu_shows_fields_only_on_request(open_lab):
+    page = open_lab()
+    for node in A, B:
+        open_menu(page, node)
+        expect(page.get_by_text("commit_index")).to_be_hidden()
+        page.get_by_text("Fields", exact=True).click()
+        expect(page.get_by_text("commit_index")).to_be_visible()
+        page.keyboard.press("Escape")
 
 
 def test_drops_a_message(open_lab):

@@ -8,20 +8,23 @@ from itertools import dropwhile
 import pytest
 
 from consensus_book.chapters.replication.raft_lab.excerpt import build_excerpt
+from consensus_book.chapters.replication.raft_lab.missions import CRASH, MISSIONS, OPENING
 from consensus_book.chapters.replication.raft_lab.narration import narrate
 from consensus_book.chapters.replication.raft_lab.servers import BookServers
 from consensus_book.chapters.replication.raft_lab.spec import LINK_ACTIONS, NODE_ACTIONS
 from consensus_book.chapters.replication.raft_lab.variants import VARIANTS
-from consensus_book.chapters.replication.raft_lab.widget import CRASH, OPENING, OPENING_TIME
+from consensus_book.chapters.replication.raft_lab.widget import OPENING_TIME
 from consensus_book.widgets import RaftLab
 from consensus_lab import Deliver, Drop, Timeout
 from consensus_lab.viz.scene.build import build_scene
+from consensus_lab.widgets.compression import unpack
 from consensus_lab.widgets.requests.dispatch import handle_request
 from tests.book.variables import read_cells
 from tests.book_package.chapters.raft_specs import make_spec, simulate_spec
 
 A, B, C, D, E = range(5)
 CORRECT, *RULES = VARIANTS
+GOALS = {mission["id"] for mission in MISSIONS}
 
 get_cached_lab = cache(RaftLab)
 
@@ -36,7 +39,7 @@ def play(*actions, until=80, **settings):
 
 
 def get_missions(run):
-    return {note["mission"] for note in narrate(run)} - {None}
+    return {note["kind"] for note in narrate(run)} & GOALS
 
 
 def test_static_output(lab):
@@ -45,8 +48,9 @@ def test_static_output(lab):
     assert servers[A].role == "leader" and [server.commit_index for server in servers] == [1] * 5
 
 
-def test_recorded_crash_elects_a_second_leader_and_no_recording_completes_a_mission(lab):
-    opening, crash = lab.payload["excerpt"]["notes"], lab.payload["crash"]["notes"]
+def test_recorded_crash_elects_a_second_leader_and_completes_no_mission(lab):
+    (recording,) = unpack(lab.payload["packed"])
+    opening, crash = lab.payload["excerpt"]["notes"], recording["notes"]
     assert opening[-1]["time"] < OPENING_TIME  # so jumping to the recorded crash undoes nothing
     assert crash[: len(opening)] == opening
     assert [note["text"] for note in crash[len(opening) :]] == [
@@ -54,11 +58,11 @@ def test_recorded_crash_elects_a_second_leader_and_no_recording_completes_a_miss
         "B times out and asks for votes in term 2.",
         "B is elected leader of term 2.",
     ]
-    assert not any(note["mission"] for note in crash)
+    assert not any(note["kind"] in GOALS for note in crash)
 
 
 @pytest.mark.parametrize(("earlier", "leader"), [([], A), ([(CRASH["time"], "crash", A), (45, "restart", A)], B)])
-def test_hints_complete_the_missions_after_either_recording(earlier, leader):
+def test_missions_can_be_won_in_the_sandbox(earlier, leader):
     def follow(*actions):
         return get_missions(play((17, "command"), *earlier, *actions, until=100))
 
@@ -74,10 +78,13 @@ def test_hints_complete_the_missions_after_either_recording(earlier, leader):
     [
         ([(20, "crash", A), (21, "crash", C), (25, "timeout", D)], [{"start": 20, "end": 25}]),
         ([(20, "crash", B)], []),
-        ([(14, "isolate", A), (15, "timeout", B), (20, "crash", A)], []),
+        ([(20, "isolate", A), (28, "timeout", D)], [{"start": 20, "end": 28}]),
+        ([(20, "isolate", A), (22, "reconnect", A), (28, "timeout", D)], [{"start": 20, "end": 22}]),
+        ([(20, "isolate", B), (28, "timeout", D)], []),
+        ([(14, "isolate", A), (15, "timeout", B), (20, "crash", A)], [{"start": 14, "end": 15}]),
     ],
 )
-def test_wait_lasts_from_the_crash_of_the_only_leader_to_the_first_timeout(actions, waits):
+def test_wait_lasts_from_the_loss_of_the_only_leader_to_the_first_timeout(actions, waits):
     assert build_excerpt(BookServers(), make_spec(*actions), 29, 30)["waits"] == waits
 
 
@@ -140,7 +147,7 @@ def test_random_actions_preserve_the_past_and_respect_cuts(seed):
 @pytest.mark.parametrize("seed", range(5))
 def test_three_candidates_split_the_vote_until_a_later_term(seed):
     run = play((20, "crash", A), *((20 + node / 100, "timeout", node) for node in (B, C, D)), seed=seed, until=120)
-    split, *later = dropwhile(lambda note: note["mission"] != "split-vote", narrate(run))
+    split, *later = dropwhile(lambda note: note["kind"] != "split-vote", narrate(run))
     votes = [server.voted_for for server in run.rewind(bisect_right(run.times, split["time"] + 0.001)).last[1:]]
     assert f"B has {votes.count(B)}, C has {votes.count(C)} and D has {votes.count(D)}, but it takes 3" in split["text"]
     assert "term 3" in later[0]["text"] and any("is elected" in note["text"] for note in later)

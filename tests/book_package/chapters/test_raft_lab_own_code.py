@@ -49,7 +49,7 @@ def test_correct_server_survives_its_leader(style):
     excerpt = play(CORRECT[style], *actions, time=115)
     notes = " ".join(list_notes(excerpt))
     assert excerpt["stop"] is None and "commits x=1" in notes and "commits x=2" in notes and "none" not in notes.lower()
-    assert not {note["mission"] for note in excerpt["notes"]} & {"lost", "two-leaders", "overwritten"}
+    assert not {note["kind"] for note in excerpt["notes"]} & {"lost", "two-leaders", "overwritten"}
 
 
 @pytest.mark.ci
