@@ -4,6 +4,8 @@ Each case is a function of `i` and `f`, which make an integer and a float.
 """
 
 import json
+from enum import IntEnum
+from fractions import Fraction
 
 import numpy as np
 import pytest
@@ -137,7 +139,7 @@ RESULTS = {
 }
 
 
-@pytest.mark.parametrize("real", [np.float32, np.float64])
+@pytest.mark.parametrize("real", [np.float32, np.float64, Fraction])
 @pytest.mark.parametrize("name", RUNS)
 def test_run_is_the_same(name, real):
     run = RUNS[name](np.int64, real)
@@ -167,3 +169,24 @@ def test_array_of_pairs_cuts_only_those_links():
 def test_other_numbers_are_still_refused(n):
     with pytest.raises(ProtocolError):
         System(MajorityVote, n)
+
+
+class Mode(IntEnum):
+    HASTY = 1
+
+
+@pytest.mark.parametrize("value", [Mode.HASTY, Fraction(2, 3)])
+def test_other_numbers_reach_the_users_code_unchanged(value):
+    received = [System(protocol, 1).initial()[0].delay for protocol in (Sleeper(value), Sleeper(delay=value))]
+
+    def measure(setting=value):
+        received.append(setting)
+        return {"Size": 1}
+
+    repr(Experiment(measure, lambda figure, columns: figure.subplots().plot(*columns.values()), setting=[value]))
+    simulation = Simulation(System(Sleeper(4), 1, {0: value}))
+    simulation.run(2)
+    simulation.reschedule_timer(0, value, 3)
+    simulation.run(3.5)
+    received.append(simulation.decided(0))
+    assert list(map(repr, received)) == [repr(value)] * 4

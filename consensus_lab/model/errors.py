@@ -7,6 +7,7 @@ exception classes, this module has three groups of helpers:
 - Advice: `describe_mistake` adds a fix to common exceptions, such as "Did you mean self.vote?".
 - Arguments: `require` and its relatives state a requirement, the value received and the fix.
   `convert_number` and its relatives accept NumPy's numbers, so that the rest of the package sees only Python's.
+  `convert_numpy_number` is for a value that goes on to the user's own code.
 """
 
 from __future__ import annotations
@@ -282,6 +283,11 @@ def convert_number(value: Any) -> Any:
     if type(value) in (int, float, bool) or not isinstance(value, Real):
         return value
     return int(value) if isinstance(value, Integral) else float(value)
+
+
+def convert_numpy_number(value: Any) -> Any:
+    """Return one of NumPy's numbers as an int or a float. Leave anything else, such as an ``IntEnum``, as it is."""
+    return convert_number(value) if type(value).__module__ == "numpy" else value
 
 
 def convert_arguments(function: Callable[P, T]) -> Callable[P, T]:

@@ -23,6 +23,7 @@ from consensus_lab.model.errors import (
     as_tuple,
     convert_arguments,
     convert_number,
+    convert_numpy_number,
     hide_library_frames,
     require,
     require_seed,
@@ -209,7 +210,6 @@ class Simulation:
         self.system.validate_node_id(receiver)
         self._queue.drop(max(time, self.time), sender, receiver)
 
-    @convert_arguments
     def reschedule_timer(self, node: int, name: str, due: float) -> None:
         """Change when an armed timer fires.
 
@@ -229,7 +229,7 @@ class Simulation:
         """
         if name not in self._last.timers(node):
             raise ProtocolError(f"{self.system}: node {node} has no timer {name!r} armed at time {self.time}")
-        self._queue.arm_at(max(due, self.time), Timeout(node, name))
+        self._queue.arm_at(max(convert_number(due), self.time), Timeout(node, convert_numpy_number(name)))
 
     def decided(self, node: int) -> Value:
         """Return the decision of `node`, or None."""
