@@ -21,6 +21,7 @@ from consensus_lab import (
     verdict,
 )
 from consensus_lab.protocols import MajorityVote
+from consensus_lab.protocols.raft import with_history
 
 
 class Update(Message):
@@ -98,6 +99,28 @@ class NeverDecides(Node):
         self.set_timer("tick")
 
 
+class Ticker(NeverResends):
+    def start(self):
+        self.set_timer("tick")
+
+    def timeout(self, name):
+        pass
+
+
+class MayTick(Ticker):
+    def start(self):
+        if self.id == 1 and self.choose([False, True]):
+            super().start()
+
+
+class Server(Ticker):
+    role: str = "follower"
+    current_term: int = 0
+    log: list = []
+    commit_index: int = 0
+
+
+REBOOT = {"crashes": 1, "restarts": 1, "timeouts": 2}
 ANYTHING = always(lambda c: len(c.decisions) <= 2, "P")
 # A protocol, a property, the system's options, and part of the reason that every check must give.
 EMPTY_CHECKS = {
@@ -112,6 +135,9 @@ EMPTY_CHECKS = {
     "no crash": (MajorityVote, ANYTHING, {"restarts": 1}, "raise crashes"),
     "no proposal": (MajorityVote, ANYTHING, {"proposals": {}, "crashes": 1}, "nothing is proposed"),
     "no timeout": (LateTimer, Agreement(), {}, "timers never fired"),
+    "no restart": (Ticker, ANYTHING, REBOOT, "define restart"),
+    "no restart after a choice": (MayTick, ANYTHING, REBOOT, "define restart"),
+    "no restart with history": (with_history(Server), ANYTHING, REBOOT, "define restart"),
 }
 # These checks supply what the system leaves out, so they do test the property.
 SUPPLIED = {
@@ -147,3 +173,22 @@ def test_empty_check_does_not_pass(name, check):
         assert result.status == SUPPLIED[name, check]
     else:
         assert not result and result.run is None and reason in result.reason
+
+
+class StaysQuiet(Ticker):
+    def restart(self):
+        pass
+
+
+class TicksLater(NeverDecides):
+    def start(self):
+        self.choose([False, True])
+
+
+@pytest.mark.parametrize("protocol, restarts", [(StaysQuiet, 1), (TicksLater, 1), (Ticker, 0)])
+def test_restart_is_required_only_for_a_timer_that_start_sets(protocol, restarts):
+    assert explore(System(protocol, 2, {0: "red"}, crashes=1, restarts=restarts, timeouts=2), properties=[ANYTHING])
+
+
+def test_missing_restart_does_not_hide_a_violation():
+    assert explore(System(Ticker, 2, {0: "red"}, **REBOOT), properties=[always(agree)]).results.status == "violated"

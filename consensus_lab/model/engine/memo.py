@@ -15,7 +15,7 @@ from __future__ import annotations
 import operator
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from itertools import zip_longest
+from itertools import islice, zip_longest
 
 from consensus_lab.model.engine.handlers import Handlers, Invoke, describe_call, describe_changed_field
 from consensus_lab.model.engine.states import ERASED, LocalState, NodeSnapshot, Reaction
@@ -31,7 +31,7 @@ from consensus_lab.model.values.text import show
 
 INITIAL_REPEATS = 100  # this many calls are always repeated
 REPEAT_INTERVAL = 16  # after that, one call in this many is
-MAX_START_OUTCOMES = 1_000  # compared to find the fields that no choice affects
+MAX_START_OUTCOMES = 1_000  # how many results of a `start` that makes choices are examined
 DETERMINISM_HINT = (
     "a handler must depend only on its fields and arguments: use self.choose(...) for randomness and "
     "self.set_timer(...) for time"
@@ -114,6 +114,11 @@ class MemoizedHandlers(Handlers):
                 reaction = Reaction(signal, waiting, (signal.envelope,))
             self._starts[node] = reaction
         return self._starts[node]
+
+    def has_timer_at_start(self, node: int) -> bool:
+        """Return whether a node's `start` handler leaves a timer set, for any of its choices."""
+        reactions = self._iter_reactions(self.get_blank(node), Deliver(Envelope(node, node, StartSignal())))
+        return any(reaction.local.timeouts for reaction in islice(reactions, MAX_START_OUTCOMES))
 
     def react(self, local: LocalState, event: Event) -> tuple[Reaction, ...]:
         """Return a node's reaction to an event for every sequence of choices. Without `choose`, there is just one."""

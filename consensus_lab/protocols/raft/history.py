@@ -56,8 +56,10 @@ def with_history(protocol: type) -> type:
         def timeout(self, name):
             return observe(self, super().timeout(name))
 
-        def restart(self):
-            return observe(self, super().restart())
+        if protocol.restart is not Node.restart:  # The checker looks for a missing one; see `vacuity`.
+
+            def restart(self):
+                return observe(self, super().restart())
 
     class WithHooks(WithHistory):  # a snapshot can remove an entry in the step that applies it
         def become_leader(self):
