@@ -26,6 +26,7 @@ from consensus_lab.checker.results import Report, ReportDisplayMixin, Result, bu
 from consensus_lab.checker.search.deadline import Deadline
 from consensus_lab.checker.search.limits import GRACE_FACTOR, collect_less_garbage
 from consensus_lab.checker.search.progress import Progress, track_progress
+from consensus_lab.checker.search.quiescence import deliver_ignored_retries
 from consensus_lab.checker.vacuity import describe_unused_handlers, explain_vacuity
 from consensus_lab.model.errors import (
     HandlerError,
@@ -38,6 +39,7 @@ from consensus_lab.model.errors import (
 )
 from consensus_lab.model.events import Event
 from consensus_lab.model.properties.definitions import CONSENSUS, Property, add_assertion, require_properties
+from consensus_lab.model.properties.fairness import find_cycle_start
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.model.values.text import format_count
@@ -129,7 +131,9 @@ def fuzz(
     Parameters
     ----------
     system : System
-        The system to test. Every kind of fault that it allows is injected, and no other.
+        The system to test. Every kind of fault that it allows is injected, and no other. Its ``losses=`` are spent in
+        a run's first 80 steps. For a later loss, use ``network="lossy"``, which also reorders and duplicates messages,
+        or `explore` with ``capacity=``.
     seconds : float
         The wall-clock time limit. An executor finishes the batches it has started, and shrinking may take 25% longer.
     seed : int
@@ -314,6 +318,8 @@ def _describe_coverage(batch: Batch, coverage: Coverage) -> str:
 
 def _add_counterexample(result: FuzzResult, violated: Property, shrunk: "_Shrunk") -> FuzzResult:
     run = Run(result.system, shrunk.schedule, properties=(violated,))
+    if violated.eventual and run.system.network.is_lossy and (start := find_cycle_start(run)) is not None:
+        run = deliver_ignored_retries(run, start)
     rows = {row.name: row for row in result.results}
     for prop in result.properties:
         if violation := prop.violation(run):  # the run may violate several
