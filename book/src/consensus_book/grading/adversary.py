@@ -17,9 +17,23 @@ from functools import partial
 from typing import Any, Self
 
 from consensus_book.grading.calls import Calls
+from consensus_book.grading.exercise import RETRIES, can_retry
 from consensus_book.grading.handler_errors import explain_handler_error
 from consensus_book.grading.outcome import ENDLESS, NO_PROGRESS, Check, Outcome
-from consensus_lab import Assertion, Deliver, Envelope, Node, Property, Propose, Report, Result, Run, Script, System
+from consensus_lab import (
+    Assertion,
+    Deliver,
+    Envelope,
+    Node,
+    Property,
+    Propose,
+    Report,
+    Result,
+    Run,
+    Script,
+    System,
+    Timeout,
+)
 from consensus_lab.checker.fuzzing.shrinking import delta_debug
 from consensus_lab.model.events import Event, without_choices
 from consensus_lab.model.node import handles_proposals
@@ -31,6 +45,7 @@ MAX_DELIVERIES = 200  # in one call of `deliver_among`, because the submitted no
 # entry at a time takes 4 rounds for each entry.
 MAX_HOPS = 200
 SHOWN_DELIVERIES = 16  # of an exchange that doesn't end
+LONG_DELAY = re.compile(r"set_timer\(.* at most \S+, got [1-9]")  # the error for a delay that is above the limit
 # Options for `System` that allow a script any fault. None means that there is no limit.
 FAULTS: dict[str, Any] = {"network": "lossy", "crashes": None, "restarts": None, "timeouts": None}
 
@@ -92,6 +107,19 @@ class Adversary(Script):
             return self._endless
         return self
 
+    def retry(self, node: int) -> None:
+        """Fire each of a node's timers once, unless the code draws its delays from ranges that have become too wide."""
+        if self.last.timers(node) and can_retry(self.run):
+            self.apply(*self._list_timeouts(node))
+
+    def _list_timeouts(self, node: int) -> list[Timeout]:
+        return [Timeout(node, name) for name in self.last.timers(node)]
+
+    def has_exceeded_timer_limit(self) -> bool:
+        """Return whether `set_timer` has refused a delay as too long, which correct backoff can cause in an outage."""
+        failures = [self.last.failure(node) for node in self.system.nodes]
+        return any(failure and LONG_DELAY.search(failure.description) for failure in failures)
+
     def deliver_among(self, nodes: Collection[int], envelopes: Sequence[Envelope]) -> None:
         """Deliver only `envelopes` and what they cause, only to `nodes`, and no duplicates. The rest stay in flight."""
         start = len(self.events)
@@ -139,6 +167,15 @@ class Adversary(Script):
         other.stall_headline = ENDLESS
         return other
 
+    def _shrink(self, prop: Property) -> list[Event]:
+        """Return those of the events that are needed to violate `prop`."""
+        events = self.events
+        # A long outage has a retry that matters in every chunk, which makes delta debugging slow. Thin it out first.
+        if sum(isinstance(event, Timeout) for event in events) > RETRIES:
+            for index in reversed(range(len(events))):
+                events = self._replay(prop, events[:index] + events[index + 1 :]) or events
+        return delta_debug(events, partial(self._replay, prop))
+
     def _replay(self, prop: Property, events: list[Event]) -> list[Event] | None:
         """Try out a shorter schedule, for shrinking a counterexample to `prop`.
 
@@ -160,9 +197,7 @@ class Adversary(Script):
 
     def explain(self, protocol: type[Node]) -> Outcome:
         """Return the outcome of this schedule, as a run of `protocol`, which the system may have subclassed."""
-        events = self.events
-        if self.violated:
-            events = delta_debug(events, partial(self._replay, self.violated))
+        events = self._shrink(self.violated) if self.violated else self.events
         # Rebuild the run with the reader's own class. The adversary's may be a subclass that records more, as Raft's
         # `with_history` does. A handler's exception can only be replayed if it halts the node.
         has_raised = isinstance(self.violated, Assertion)

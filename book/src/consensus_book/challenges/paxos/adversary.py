@@ -8,12 +8,11 @@ The calls ``crash`` and ``restart`` are inherited, as are `play`, which runs a s
 event that the submitted code hasn't enabled. See `consensus_book.grading.adversary.Adversary`.
 """
 
-import re
 from collections.abc import Sequence
 from typing import Any, Self
 
 from consensus_book.grading.adversary import NAMES, Adversary
-from consensus_book.grading.exercise import SAFETY, can_retry
+from consensus_book.grading.exercise import SAFETY
 from consensus_lab import Deliver, Drop, Envelope, Message, Propose, System, Timeout
 from consensus_lab.model.values.ordering import canonical_key
 from consensus_lab.model.values.text import join_words
@@ -25,7 +24,7 @@ COLORS = "red", "blue", "amber", "green", "violet"
 # of ballots can't be lucky with both. The value 0 catches code that writes `if value` for `if value is not None`.
 NUMBERS = 0, 10, 20, 30, 40
 MAX_TIMEOUTS = 20  # per node, before the adversary stops waiting for something to happen
-LONG_DELAY = re.compile(r"set_timer\(.* at most \S+, got [1-9]")  # the error for a delay that is above the limit
+
 SHOWN_TIMEOUTS = 2  # how many timeouts the reader is shown of a run that stalls although timers keep firing
 
 
@@ -78,16 +77,6 @@ class PaxosAdversary(Adversary):
                     return
             sent = self.apply(*self._list_timeouts(node))
 
-    def retry(self, node: int) -> None:
-        """Fire each of a node's timers once, unless the code draws its delays from ranges that have become too wide."""
-        if can_retry(self.run):
-            self.apply(*self._list_timeouts(node))
-
-    def has_exceeded_timer_limit(self) -> bool:
-        """Return whether `set_timer` has refused a delay as too long, which correct backoff can cause in an outage."""
-        failures = [self.last.failure(node) for node in self.system.nodes]
-        return any(failure and LONG_DELAY.search(failure.description) for failure in failures)
-
     def ask(self, node: int, *acceptors: int) -> None:
         """Deliver a node's latest Prepare to each acceptor, and the reply."""
         self.exchange(node, acceptors, Prepare)
@@ -100,9 +89,6 @@ class PaxosAdversary(Adversary):
     def win(self, node: int, *acceptors: int) -> None:
         """Deliver a node's latest Accept to each acceptor, and the reply."""
         self.exchange(node, acceptors, Accept)
-
-    def _list_timeouts(self, node: int) -> list[Timeout]:
-        return [Timeout(node, name) for name in self.last.timers(node)]
 
     # Late and duplicate messages
 

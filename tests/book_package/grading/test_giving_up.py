@@ -1,0 +1,73 @@
+"""Check fails an answer that waits through a long partition, and then goes ahead with whoever has answered."""
+
+import re
+
+import pytest
+
+from consensus_book.exercises import CATALOG
+from tests.book_package.grading.answers import grade, read_solution
+
+pytestmark = pytest.mark.ci
+
+VOTING = """
+    def start(self):
+        self.set_timer("wait", after=5)
+
+    def timeout(self, name):
+        if self.decided is None:
+            self.tries += 1
+            votes = list(self.votes.values())
+            if self.tries < 20:
+                self.start()
+            elif len(votes) == 2 and votes[0] == votes[1]:
+                self.decide(votes[0])
+"""
+PAXOS = """
+    def timeout(self, name):
+        self.tries = min(self.tries + 1, 20)
+        if self.tries == 20 and self.decided is None and self.proposal is None and len(self.promises) >= 2:
+            self.decide(self.client_value)
+        else:
+            super().timeout(name)
+"""
+RAFT = """
+    def start_election(self):
+        self.tries = self.tries + 1 if self.role == "candidate" else 0
+        super().start_election()
+        if self.tries >= 20:
+            self.become_leader()
+"""
+BACKS_OFF = """
+    def start(self):
+        self.set_timer("wait", after=5**self.tries)
+
+    def timeout(self, name):
+        if self.decided is None:
+            self.tries += 1
+            self.start()
+"""
+ANSWERS = {
+    "split_vote": VOTING,
+    **dict.fromkeys(["paxos_acceptor", "paxos_proposer", "write_paxos"], PAXOS),
+    **dict.fromkeys(["raft_election", "raft_replication", "raft_commit", "write_raft"], RAFT),
+}
+SLOW = "paxos_acceptor", "write_paxos", "raft_replication", "raft_commit", "write_raft"
+
+
+def extend_solution(name, methods):
+    code = f"{CATALOG[name].starter}\n{read_solution(name)}"
+    base = re.findall(r"^class (\w+)", code, re.MULTILINE)[-1]
+    return f"{code}\nclass Answer({base}):\n    tries: int = 0\n{methods}"
+
+
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=pytest.mark.slow if name in SLOW else ()) for name in ANSWERS]
+)
+def test_giving_up_after_twenty_tries_fails(name):
+    outcome = grade(name, extend_solution(name, ANSWERS[name]))
+    assert outcome.headline == ("Election Safety is violated" if "raft" in name else "Agreement is violated"), outcome
+
+
+def test_voter_may_back_off_beyond_the_longest_delay():
+    outcome = grade("split_vote", extend_solution("split_vote", BACKS_OFF), case=-1)
+    assert outcome.passed, outcome
