@@ -103,6 +103,20 @@ def test_restart_caption_lists_durable_and_lost_state():
     assert (view["state"], view["value"], view["status"]) == ("crashed", "red", "crashed") and view["vote"] == "red"
 
 
+def test_restart_caption_names_the_lost_timers():
+    class Retrier(Node):
+        def start(self):
+            self.set_timer("retry")
+
+        def timeout(self, name):
+            pass
+
+    run = Run(System(Retrier, 1, crashes=2, restarts=2), [Crash(0), Restart(0)] * 2)
+    for shown in run, run.skip(1):
+        assert list_captions(shown)[-3] == "A restarts. It has forgotten its timer “retry”."
+        assert list_captions(shown)[-1].startswith("A restarts. It had no state to lose.")
+
+
 def test_drop_caption():
     system = System(MajorityVote, 2, {0: "red", 1: "blue"}, network="lossy")
     run = Run(system).then(Propose(0, "red"))

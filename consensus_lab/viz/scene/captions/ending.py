@@ -15,7 +15,6 @@ from consensus_lab.model.values.text import capitalize, format_count, quote_prop
 from consensus_lab.viz.scene.appearance import can_decide
 from consensus_lab.viz.scene.ballot_table import BallotTable
 from consensus_lab.viz.scene.logs import Change, list_servers
-from consensus_lab.viz.scene.printing.chips import to_text
 from consensus_lab.viz.scene.printing.phrases import join_phrases
 from consensus_lab.viz.scene.types import PropertyStatus
 from consensus_lab.viz.scene.view_model import RunViewModel
@@ -63,7 +62,7 @@ class _Ending:
         nodes_by_value: dict[str, list[int]] = {}
         for node in self.deciders:
             for value in self.view_model.get_state(self.step, node).decisions:
-                nodes_by_value.setdefault(to_text(self.view_model.to_chips(value)), []).append(node)
+                nodes_by_value.setdefault(self.view_model.format_value(value), []).append(node)
         decided = join_phrases(f"{self._name(nodes)} decided {value}" for value, nodes in nodes_by_value.items())
         waiting = Termination().undecided(self.run.last)
         if waiting and self._is_quiescent() and not self._has_faults():
@@ -120,7 +119,7 @@ class _Ending:
             value, *others = [self.view_model.get_fields(self.step, node).get(name, initial) for node in live]
             chips = self.view_model.print_field(name, value)
             if len(chips) == 1 and value != initial and others.count(value) == len(others):
-                return f"{outcome}, and {name} is {to_text(chips)} at {self._name(live)}"
+                return f"{outcome}, and {name} is {self.view_model.format_value(value, name)} at {self._name(live)}"
         return outcome
 
     def _describe_split(self) -> str:
