@@ -56,10 +56,8 @@ def with_history(protocol: type) -> type:
         def timeout(self, name):
             return observe(self, super().timeout(name))
 
-        if protocol.restart is not Node.restart:  # The checker looks for a missing one; see `vacuity`.
-
-            def restart(self):
-                return observe(self, super().restart())
+        def restart(self):
+            return observe(self, super().restart())
 
     class WithHooks(WithHistory):  # a snapshot can remove an entry in the step that applies it
         def become_leader(self):
@@ -70,6 +68,8 @@ def with_history(protocol: type) -> type:
             _record_applied(self, _list_unapplied_items(self, index))
             super().learn(index)
 
+    if protocol.restart is Node.restart:
+        del WithHistory.restart  # The checker must see that there is none; see `vacuity`.
     has_hooks = is_raft(protocol)
 
     def observe(node, result):
