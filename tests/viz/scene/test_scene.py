@@ -116,6 +116,13 @@ def test_restart_caption_names_the_lost_timers():
         assert list_captions(shown)[-3] == "A restarts. It has forgotten its timer “retry”."
         assert list_captions(shown)[-1].startswith("A restarts. It had no state to lose.")
 
+    class Resumes(Retrier):
+        def restart(self):
+            self.start()
+
+    run = Run(System(Resumes, 1, crashes=1, restarts=1), [Crash(0), Restart(0)])
+    assert list_captions(run)[-1] == "A restarts. It starts its timer “retry”."
+
 
 def test_drop_caption():
     system = System(MajorityVote, 2, {0: "red", 1: "blue"}, network="lossy")
