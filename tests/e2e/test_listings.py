@@ -225,6 +225,17 @@ def test_suggestions_play_on_a_phone_without_python(chapter_name, site, new_page
     assert not [url for url in requests if "pyodide" in url]
 
 
+def test_suggestion_has_the_same_short_caption_on_a_phone_and_a_laptop(site, new_page):
+    captions = []
+    for width in 390, 1440:
+        page = new_page(width=width, height=800, reduced_motion="reduce")
+        load_page(page, f"{site}/book/paxos.html")
+        editor = open_editor(page, "Paxos", LISTINGS["Paxos"].suggestions[0].question)
+        expect(editor.locator(".cl-narration")).to_contain_text("hears", use_inner_text=True)
+        captions.append(editor.locator(".cl-narration").inner_text().split())
+    assert captions[0] == captions[1]
+
+
 def test_figure_inside_a_question_has_no_edit_button(page, site):
     load_page(page, f"{site}/book/consensus.html")
     question = page.locator("[data-widget=predict]").first
