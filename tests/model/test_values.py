@@ -10,10 +10,9 @@ from consensus_lab.model.values.snapshots import strict_equal
 from tests.model.small import explore_naively
 
 PAIRS = [
-    (False, 0), (True, 1), (1, 1.0), (True, 1.0), (0.0, -0.0), ((1, 2), (1, True, ))[:2], ((0, "x"), (False, "x")),
+    (False, 0), (True, 1), (1, 1.0), (True, 1.0), (0.0, -0.0), ((1, 1), (1, True)), ((0, "x"), (False, "x")),
     (((0,),), ((False,),)), (frozenset({1}), frozenset({True})), (frozenset({(2, 1)}), frozenset({(2.0, 1)})),
 ]  # fmt: skip
-PAIRS = [(one, other) for one, other in PAIRS if one == other]
 
 
 class Box(Message):
