@@ -13,6 +13,12 @@
 // Mark the first widget's ancestors, and have the page host mount it. An inline script right after
 // the widget calls this.
 function firstWidget() {
+  // The host is missing if, for example, a cached page names a script that has since been replaced.
+  if (!window.consensusLab?.page) {
+    document.documentElement.dataset.stills = "";
+    document.dispatchEvent(new Event("first-frame"));
+    return;
+  }
   for (
     let element = document.currentScript;
     element && element.tagName !== "ARTICLE";

@@ -59,3 +59,12 @@ def test_widget_that_fails_to_load_shows_its_still(site, new_page):
     game = page.locator("[data-widget=adversary_game]")
     scroll_to_widget(game)
     expect(game.locator(".cl-still")).to_be_visible()
+
+
+def test_page_whose_main_script_is_missing_shows_every_still(site, new_page):
+    page = new_page(logs=())
+    page.context.route("**/_static/widgets-*", lambda route: route.fulfill(status=404))
+    page.goto(f"{site}/book/voting.html")
+    stills = page.locator(".cl-still")
+    expect(stills.first).to_be_visible()
+    expect(stills.locator("visible=true")).to_have_count(stills.count())
