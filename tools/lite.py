@@ -40,7 +40,7 @@ PACKAGES = (
     "prompt-toolkit pure-eval pygments stack-data traitlets typing-extensions wcwidth "
     "anywidget comm ipywidgets networkx psygnal tqdm"
 ).split()
-PAGE_SUFFIXES = (".bib", ".ipynb", ".md")
+PAGE_SUFFIXES = (".bib", ".ipynb", ".md", ".svg")
 NOTEBOOK_LINK = re.compile(r"(\]\([\w./-]+)\.ipynb")  # relative links only
 KERNEL_PACKAGES = ("ipykernel", "piplite", "pyodide_kernel")
 
@@ -87,7 +87,7 @@ def build(folder):
 def list_pages(book):
     """Return the files of the folder `book` that JupyterLite shows, relative to it."""
     paths = (path.relative_to(book) for path in sorted(book.rglob("*")) if path.suffix in PAGE_SUFFIXES)
-    return [path for path in paths if not {".ipynb_checkpoints", "src"} & set(path.parts)]
+    return [path for path in paths if not {".ipynb_checkpoints", "_static", "src"} & set(path.parts)]
 
 
 def compute_edition(book=BOOK):

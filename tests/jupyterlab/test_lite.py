@@ -60,6 +60,13 @@ def test_links_lead_to_the_same_edition(book):
     assert len(targets) > 100 and [target for target in targets if not target.exists()] == []
 
 
+def test_pictures_are_beside_their_notebooks(book):
+    pages = (book / "lite/files").rglob("*.ipynb")
+    pattern = re.compile(r"!\[[^]]*\]\(([\w./-]+)\)")
+    targets = [page.parent / link for page in pages for link in pattern.findall(page.read_text(encoding="utf-8"))]
+    assert targets and [target for target in targets if not target.exists()] == []
+
+
 def test_edition_changes_only_with_the_sources_of_cells(tmp_path):
     def name(source, **rest):
         cell = {"cell_type": "code", "source": source, **rest}
