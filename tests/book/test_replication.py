@@ -52,7 +52,7 @@ def chapter():
 
 @pytest.fixture(scope="module")
 def rules():
-    return load_variables("raft_rules", "two_leaders, lagging, diverged, repair, overwritten, forgotten")
+    return load_variables("raft_rules", "two_leaders, lagging, diverged, repair, overwritten, saved, forgotten")
 
 
 @pytest.fixture(scope="module")
@@ -168,6 +168,29 @@ def test_commit_rule_makes_both_endings_of_figure_8_safe():
     endings = [figure_8(end=end) for end in "de"]
     assert [run.last[4].role for run in endings] == ["leader", "candidate"]
     assert not any(run.check(raft.FIGURE_3) for run in endings)
+
+
+def test_other_ending_waits_and_commits_and_then_refuses_s5(rules):
+    s1, s2, s3, s4, s5 = range(5)
+    waiting = next(c for c in rules.saved.configurations if c[s1].is_leader_of(4) and len(c[s1].replicas(2)) == 3)
+    term, y = waiting[s1].log[1]
+    assert (term, y.command, waiting[s1].commit_index < 2) == (2, "y", True)
+    committed = next(c for c in rules.saved.configurations if c[s1].commit_index >= 2)
+    assert committed[s1].commit_index == 3
+    assert [server.id for server in committed if server.log[1:] == [(2, y), (4, None)]] == [s1, s2, s3]
+
+    envelopes = [record.envelope for record in rules.saved.message_records]
+    replies = [sent for sent in envelopes if isinstance(sent.message, raft.RequestVoteReply) and sent.message.term == 5]
+    assert {reply.sender: reply.message.vote_granted for reply in replies} == {s2: False, s3: False, s4: True}
+    last = rules.saved.last
+    assert set(last.crashed) == {s1} and last[s5].role == "candidate"
+    assert [(last[i].voted_for, last[i].log[-1][0]) for i in (s2, s3, s5)] == [(None, 4), (None, 4), (s5, 3)]
+
+
+def test_real_raft_never_commits_the_entry_that_figure_8_overwrites():
+    servers = [server for c in figure_8(end="d").configurations for server in c]
+    committed = {entry.command for server in servers for _, entry in server.log[: server.commit_index] if entry}
+    assert "x" in committed and "y" not in committed
 
 
 @pytest.mark.parametrize("bug", [bug for bug in BUGS if bug.__base__ is Raft])

@@ -99,7 +99,7 @@ anybody_may_lead = Misconception(
         ("A commit_index = 1", "A commits x on itself and C. B never gets it.", ["A.log[1]", "C.log[1]"]),
         (
             "B -> C RequestVote",
-            "A has crashed, and B asks for votes. C votes for it without comparing their logs.",
+            "A has crashed, and B asks for votes. Unlike in real Raft, C votes without comparing their logs.",
             ["B.log[1]", "C.log[1]", "C -> B RequestVoteReply"],
         ),
         (
@@ -118,7 +118,7 @@ copies_are_enough = Misconception(
     moments=[
         (
             "S1 commit_index = 2",
-            "S1 leads term 4. Its entry y, from term 2, is on three servers, so it commits y.",
+            "S1 leads term 4. Its entry y, from term 2, is on three servers, so it commits y. Real Raft would wait.",
             ["S1"],
         ),
         (
