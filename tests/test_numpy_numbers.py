@@ -190,3 +190,17 @@ def test_other_numbers_reach_the_users_code_unchanged(value):
     simulation.run(3.5)
     received.append(simulation.decided(0))
     assert list(map(repr, received)) == [repr(value)] * 4
+
+
+@pytest.mark.parametrize("value", [Mode.HASTY, Fraction(3, 2)])
+def test_run_with_another_number_as_an_argument_is_drawn_and_saved(value):
+    run = simulate(System(Sleeper(value), 1, {0: "red"}))
+    assert json.dumps(Stage(run).payload)
+    assert repr(Run.from_json(run.to_json(), Sleeper).last[0].delay) == repr(value)
+
+
+@pytest.mark.parametrize("items", [[1, 0], ["1e9"], ["1", 2], []])
+def test_invalid_fraction_is_refused(items):
+    text = json.dumps(Run(System(Sleeper(Fraction(3, 2)), 1)).to_object())
+    with pytest.raises(ProtocolError, match="not a valid value"):
+        Run.from_json(text.replace("[3, 2]", json.dumps(items)), Sleeper)

@@ -24,8 +24,8 @@ is ``{"int": "..."}``. A tuple is ``{"tuple": [...]}``, a frozenset is ``{"set":
 nested message is ``{"message": ["Voted", "red"]}``. The tags ``list``, ``mutable_set``, ``deque`` and ``bytes``
 hold items; ``dict``, ``counter``, ``defaultdict`` and ``ordered_dict`` hold (key, value) tuples. A deque
 starts with its maximum length, and a defaultdict with its default. The tags ``class``, ``enum``, ``named_tuple`` and
-``object`` start with a class name, followed by the value, the items or (attribute, value) tuples. Unknown keys are
-ignored.
+``object`` start with a class name, followed by the value, the items or (attribute, value) tuples. A ``fraction`` holds
+its numerator and denominator. Unknown keys are ignored.
 
 Input is untrusted. Names resolve only to existing classes, and nothing in the input is imported or executed. Every
 event is replayed, so a loaded run is always valid in the model. A run is refused if replaying it would cost far more

@@ -54,7 +54,7 @@ CONTAINERS: dict[str, type] = {
 }  # fmt: skip
 CONTAINER_TAGS = {cls: tag for tag, cls in CONTAINERS.items()}
 CLASS_TAGS = ("class", "enum", "named_tuple", "object")  # their first item is the name of a class
-COMPOUND_TAGS = {"tuple", "set", "bytes", *CLASS_TAGS, *CONTAINERS}
+COMPOUND_TAGS = {"tuple", "set", "bytes", "fraction", *CLASS_TAGS, *CONTAINERS}
 
 _INTEGER = re.compile(r"-?[0-9]+")
 _FLOAT = re.compile(r"-?(inf|[0-9]+(\.[0-9]+)?(e[+-]?[0-9]+)?)")
@@ -152,6 +152,8 @@ def _to_tagged_items(value: Value) -> tuple[str, Iterable[Value]] | None:
         return cls.__name__, value
     if cls is deque:
         return "deque", [value.maxlen, *value]
+    if cls.__module__ == "fractions":
+        return "fraction", value.as_integer_ratio()
     if cls in BUILT_IN_DICTS:
         tag = CONTAINER_TAGS[BUILT_IN_DICTS[cls]]
         if isinstance(value, defaultdict):
@@ -236,7 +238,7 @@ def decode_value(data: Json, classes: MessageClasses, depth: int = 0) -> Value:
                 return copy_value(_build_container(tag, values))
             except ProtocolError:
                 raise
-            except (AttributeError, LookupError, OverflowError, TypeError, ValueError):
+            except (ArithmeticError, AttributeError, LookupError, TypeError, ValueError):
                 pass  # the items don't fit the tag
     raise make_error(
         f"{short_repr(data)} is not a valid value",
@@ -253,6 +255,11 @@ def _build_container(tag: str, items: list[Value]) -> Value:
             return frozenset(items)
         case "bytes":
             return bytes(items)
+        case "fraction":
+            from fractions import Fraction  # it is slow to import, and rarely needed
+
+            numerator, denominator = items
+            return Fraction(numerator, denominator)
         case "deque":
             max_length, *rest = items
             return deque(rest, max_length)
