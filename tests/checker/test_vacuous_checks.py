@@ -8,8 +8,10 @@ from consensus_lab import (
     Message,
     Node,
     ProtocolError,
+    Run,
     System,
     Termination,
+    Timeout,
     Validity,
     always,
     at_most_one,
@@ -192,3 +194,9 @@ def test_restart_is_required_only_for_a_timer_that_start_sets(protocol, restarts
 
 def test_missing_restart_does_not_hide_a_violation():
     assert explore(System(Ticker, 2, {0: "red"}, **REBOOT), properties=[always(agree)]).results.status == "violated"
+
+
+def test_missing_restart_is_noticed_after_the_timer_has_fired():
+    system = System(Ticker, 1, {0: "red"}, **REBOOT)
+    graph = explore(system, properties=[ANYTHING], after=Run(system, [Timeout(0, "tick")]))
+    assert "define restart" in graph.results["P"].reason
