@@ -71,3 +71,26 @@ def test_giving_up_after_twenty_tries_fails(name):
 def test_voter_may_back_off_beyond_the_longest_delay():
     outcome = grade("split_vote", extend_solution("split_vote", BACKS_OFF), case=-1)
     assert outcome.passed, outcome
+
+
+@pytest.mark.slow
+def test_leader_that_commits_after_twenty_heartbeats_fails():
+    methods = """
+    def timeout(self, name):
+        if name == "heartbeat":
+            is_waiting = self.commit_index < len(self.log) and self.log[-1][0] == self.current_term
+            self.tries = self.tries + 1 if is_waiting else 0
+            if self.tries >= 20 and max(self.match_index.values()) == len(self.log):
+                self.commit_index = len(self.log)
+        super().timeout(name)
+"""
+    assert grade("raft_commit", extend_solution("raft_commit", methods)).kind == "violated"
+
+
+def test_candidate_may_draw_from_a_range_that_is_too_long_to_list():
+    methods = """
+    def reset_election_timer(self):
+        self.set_timer("election", after=10 + self.choose(range(10**30)) % 11)
+"""
+    outcome = grade("raft_election", extend_solution("raft_election", methods), case=0)
+    assert outcome.passed, outcome

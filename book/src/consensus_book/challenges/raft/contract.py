@@ -7,7 +7,7 @@ departs from it gets an error that says what to fix, instead of a confusing verd
 The wrapper also narrows the server's random choices, which in Raft are its election timeouts, with a *draw* function.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from functools import lru_cache
 from typing import Any
 
@@ -26,15 +26,16 @@ ROLES = ("follower", "candidate", "leader")
 MESSAGES = (RequestVote, RequestVoteReply, AppendEntries, AppendEntriesReply)
 TIMERS = {"election": (10, 20), "heartbeat": (2, 5)}  # the shortest and longest delay
 
-Draw = Callable[[int, list[Any]], list[Any]]  # given a server and the sorted options of a choice, returns those allowed
+# Given a server and the sorted options of a choice, returns those allowed.
+Draw = Callable[[int, Sequence[Any]], Sequence[Any]]
 
 
-def draw_first(node: int, options: list[Any]) -> list[Any]:
+def draw_first(node: int, options: Sequence[Any]) -> Sequence[Any]:
     """Allow one option. Without a clock, the length of a timeout makes no difference."""
     return options[:1]
 
 
-def draw_any(node: int, options: list[Any]) -> list[Any]:
+def draw_any(node: int, options: Sequence[Any]) -> Sequence[Any]:
     """Allow every option."""
     return options
 
@@ -83,6 +84,8 @@ def with_contract(protocol: Any, draw: Draw) -> type[Node]:
             _require_timer(name, after)
 
         def choose(self, options: Iterable[Any]) -> Any:
+            if isinstance(options, range) and options.step > 0:  # It is sorted, and with backoff too long to list.
+                return super().choose(draw(self.id, options))
             items = frozenset(options) if isinstance(options, (set, frozenset)) else options
             return super().choose(draw(self.id, sorted(items, key=canonical_key)))
 

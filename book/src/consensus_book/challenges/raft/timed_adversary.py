@@ -8,6 +8,7 @@ The ``draw_`` functions limit which election timeouts a server can choose; see `
 options in ascending order.
 """
 
+from collections.abc import Sequence
 from dataclasses import replace
 from itertools import product
 from math import inf
@@ -30,7 +31,7 @@ MAX_SHOWN = 100  # events of a stall
 SAMPLE_INTERVAL = 5  # steps between the configurations that are searched for a short-lived leader
 
 
-def draw_in_favor_of_a(node: int, options: list[Any]) -> list[Any]:
+def draw_in_favor_of_a(node: int, options: Sequence[Any]) -> Sequence[Any]:
     """Give A the shortest timeout every time, and the others a long one, if that still leaves them a choice."""
     if node == 0:
         return options[:1]
@@ -39,7 +40,7 @@ def draw_in_favor_of_a(node: int, options: list[Any]) -> list[Any]:
     return options
 
 
-def draw_in_reverse(node: int, options: list[Any]) -> list[Any]:
+def draw_in_reverse(node: int, options: Sequence[Any]) -> Sequence[Any]:
     """Favor C in the same way, for code in which a later option or a higher ID means a shorter timeout."""
     # C has ID 2, so it takes the place of A, which has ID 0.
     return draw_in_favor_of_a(2 - node, options[::-1])
