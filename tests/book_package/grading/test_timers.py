@@ -18,6 +18,9 @@ class {name}({name}):
         if self.id == {node}:
             self.set_timer("extra", after=5)
 
+    def restart(self):  # Check requires one, since start sets a timer.
+        super().restart()
+
     def timeout(self, name):
         if name == "extra":
             {action}
@@ -132,6 +135,13 @@ def test_exercise(name):
         return
     assert outcome.kind == "violated", outcome
     assert (outcome := grade(name, add_timer(code, "pass"))), outcome
+
+
+@pytest.mark.slow
+def test_answer_that_sets_a_timer_in_start_is_told_to_add_restart():
+    code = add_timer(f"{CATALOG['pay_once'].starter}\n{read_solution('pay_once')}", "pass")
+    outcome = grade("pay_once", code.replace("def restart(self):  # Check", "def unused(self):  # Check"))
+    assert outcome.kind == "inconclusive" and "define restart()" in outcome.why, outcome
 
 
 @pytest.mark.slow
