@@ -22,7 +22,7 @@ from consensus_lab.protocols import (
     Write,
     raft,
 )
-from consensus_lab.protocols.raft.messages import Forward
+from consensus_lab.protocols.raft.messages import Forward, NoOp
 from consensus_lab.widgets.requests.dispatch import handle_request
 from tests.book.variables import load_variables, read_experiment
 from tests.known_bugs import BUGS
@@ -177,7 +177,7 @@ def test_other_ending_waits_and_commits_and_then_refuses_s5(rules):
     assert (term, y.command, waiting[s1].commit_index < 2) == (2, "y", True)
     committed = next(c for c in rules.saved.configurations if c[s1].commit_index >= 2)
     assert committed[s1].commit_index == 3
-    assert [server.id for server in committed if server.log[1:] == [(2, y), (4, None)]] == [s1, s2, s3]
+    assert [server.id for server in committed if server.log[1:] == [(2, y), (4, NoOp())]] == [s1, s2, s3]
 
     envelopes = [record.envelope for record in rules.saved.message_records]
     replies = [sent for sent in envelopes if isinstance(sent.message, raft.RequestVoteReply) and sent.message.term == 5]
@@ -189,8 +189,8 @@ def test_other_ending_waits_and_commits_and_then_refuses_s5(rules):
 
 def test_real_raft_never_commits_the_entry_that_figure_8_overwrites():
     servers = [server for c in figure_8(end="d").configurations for server in c]
-    committed = {entry.command for server in servers for _, entry in server.log[: server.commit_index] if entry}
-    assert "x" in committed and "y" not in committed
+    committed = {entry for server in servers for _, entry in server.log[: server.commit_index]}
+    assert {entry.command for entry in committed - {NoOp()}} & {"x", "y"} == {"x"}
 
 
 @pytest.mark.parametrize("bug", [bug for bug in BUGS if bug.__base__ is Raft])

@@ -166,7 +166,7 @@ def test_figures_name_the_same_things():
     assert [step["caption"].split(". Nothing")[0] for step in scene["steps"][1:]] == [
         "A receives State(pred=1, succs=[3, 0]) from C. It adds C to heard.",
         "A receives Suspect B from C. It sets members[B] to SUSPECT.",
-        "A receives Write 2 from C. It adds 2 x to store",
+        "A receives Write 2 from C. It adds 2: x to store",
     ]
     assert scene["messages"][0][-1] == [{"word": "pred"}, "1", {"word": "succs"}, "3", "0"]
 
