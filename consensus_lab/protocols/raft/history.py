@@ -68,6 +68,8 @@ def with_history(protocol: type) -> type:
             _record_applied(self, _list_unapplied_items(self, index))
             super().learn(index)
 
+    if protocol.restart is Node.restart:
+        del WithHistory.restart  # The checker must see that there is none; see `vacuity`.
     has_hooks = is_raft(protocol)
 
     def observe(node, result):
