@@ -52,6 +52,12 @@ def test_finds_browser_outside_path(location, tmp_path, playwright):
     assert str(recording.find_chromium(playwright)) == str(tmp_path / location)
 
 
+def test_finds_windows_browser_without_starting_it(tmp_path, playwright):
+    path = tmp_path / "AppData/Local/Google/Chrome/Application/chrome.exe"
+    write_program(path, status=1)
+    assert recording.find_chromium(playwright) == str(path)
+
+
 def test_ignores_browser_that_does_not_start(playwright):
     write_program(playwright.chromium.executable_path, status=127)
     assert recording.find_chromium(playwright) is None

@@ -88,6 +88,6 @@ def test_nbval_ignores_the_addresses_of_objects(tmp_path):
     path = tmp_path / "index.ipynb"
     nbformat.write(new_notebook(cells=[new_code_cell("from IPython.display import IFrame\nIFrame('a', 1, 1)")]), path)
     store(path)
-    text, count = re.subn("at 0x[0-9a-f]+", "at 0x1", path.read_text(encoding="utf-8"))
+    text, count = re.subn("at 0x[0-9a-f]+", "at 0x01AB", path.read_text(encoding="utf-8"))
     path.write_text(text, encoding="utf-8")
     assert count == 1 and run_nbval(path).returncode == 0
