@@ -8,29 +8,16 @@ from importlib.util import find_spec
 from PIL import Image, ImageChops, ImageOps
 
 from book._extensions.book_widgets import BUNDLES
-from consensus_book.chapters.voting.majorities import PICTURED_GROUP
 from consensus_lab.widgets.base import PAGE, read_bundle, read_styles, render_payload_script
 from consensus_lab.widgets.figure.export import WIDTH, find_chromium
+from tools.cache import WEB
 from tools.payloads import iter_widgets
 from tools.stills import add_still
 
-# The part of each kind of widget that is its picture.
-PICTURES = {
-    "adversary_game": ".cl-board",
-    "derive": ".cl-level",
-    "experiment": ".cl-panes",
-    "figure": ".cl-panes",
-    "linearization_points": ".cl-puzzle",
-    "majorities": ".cl-puzzle",
-    "raft_lab": ".cl-cluster",
-    "stage": ".cl-main",
-    "state_graph": ".cl-map",
-}
-HIDE_CONTROLS = """
-.cl-map > :is(header, .readout, footer), .cl-puzzle > header, .cl-lanes ~ p { display: none !important }
-.cl-level > footer { display: none !important }
-[data-widget] > *, .cl-fig { border-color: transparent !important; border-radius: 0 !important }
-"""
+# What to picture. A notebook that Jupyter saves makes the same choice; web/lab/hosts/still.ts describes the file.
+SETTINGS = json.loads((WEB / "lab" / "hosts" / "still.json").read_bytes())
+PICTURES = SETTINGS["pictures"]
+HIDE_CONTROLS = "".join(SETTINGS["styles"])
 WINDOW = {"width": WIDTH, "height": 1000}
 STILL_SCALE = 1.5
 STILL_MARGIN = 18  # pixels of the image
@@ -55,8 +42,7 @@ def open_browser():
 @contextmanager
 def open_widget(browser, kind, payload, *, scale, theme="light", window=WINDOW):
     """Yield a page that shows a widget in the state that its caption describes."""
-    if kind == "figure":  # The text below a figure describes its `still`, even if it opens at a cliffhanger.
-        payload = payload | {"cliffhanger": None, "open": {}}
+    payload = payload | PICTURES[kind].get("overrides", {})
     bundle = BUNDLES.get(kind, "library")
     html = PAGE.format(
         theme=theme,
@@ -68,17 +54,8 @@ def open_widget(browser, kind, payload, *, scale, theme="light", window=WINDOW):
     )
     with browser.new_page(viewport=window, device_scale_factor=scale, reduced_motion="reduce") as page:
         page.set_content(html)
-        page.locator(PICTURES[kind]).wait_for()
-        prepare_game(page, kind, payload)
+        page.locator(PICTURES[kind]["part"]).wait_for()
         yield page
-
-
-def prepare_game(page, kind, payload):
-    """Bring a game that opens with little to see to the position that its alt text describes."""
-    if kind == "majorities":
-        _, second = payload["sides"]
-        for name in PICTURED_GROUP:
-            page.get_by_label(f"{name} {second['action']}", exact=True).dispatch_event("click")
 
 
 def take_screenshot(element):
@@ -97,7 +74,7 @@ def capture_picture(browser, kind, payload, *, scale, theme="light"):
     """Return an image of a widget, without its border, its controls and its empty margins."""
     with open_widget(browser, kind, payload, scale=scale, theme=theme) as page:
         page.add_style_tag(content=HIDE_CONTROLS)
-        image = take_screenshot(page.locator(PICTURES[kind]))
+        image = take_screenshot(page.locator(PICTURES[kind]["part"]))
     image = ImageOps.crop(image, round(2 * scale))  # The lines between a widget's parts are at its edges.
     background = Image.new("RGB", image.size, image.getpixel((0, 0)))
     return image.crop(ImageChops.difference(image, background).getbbox())

@@ -84,7 +84,7 @@ class Stage(RunWidget[StagePayload]):
         entry = self.payload["entries"][0]
         captions = dict(get_main_scene(entry).get("moments") or ())  # by step
         length = len(self._first_run)
-        step = min(self.step, length)
+        step = min(self.step, length) or length  # A picture of step 0 would show nothing happening.
         pictured = list(captions).index(step) if step in captions else None
         alt = f"{entry['title']}, after {step} of {length} events. {captions.get(step, '')}".strip()
         return self._render_fallback(alt, entry["title"], entry["about"], render_steps([*captions.values()], pictured))

@@ -4,9 +4,10 @@ import nbformat
 import pytest
 from playwright.sync_api import expect
 
-from consensus_book.widgets import Majorities, RaftLab
+from consensus_book.exercises import CATALOG
+from consensus_book.widgets import Majorities, OutcomeView, RaftLab
 from consensus_lab import System, simulate
-from consensus_lab.protocols import MajorityVote
+from consensus_lab.protocols import Coordinator, MajorityVote
 from consensus_lab.widgets import Figure
 from tests.browser import load_page, scroll_to_widget
 from tools.notebooks import NOTEBOOKS
@@ -37,6 +38,9 @@ def test_games_are_recorded_in_the_positions_that_their_alt_text_describes(chrom
 @pytest.mark.parametrize("kind", PICTURES)
 def test_each_kind_of_widget_gives_the_same_still_twice(kind, chromium):
     outputs = (data for path in NOTEBOOKS for data in list_pictured_outputs(nbformat.read(path, as_version=4)))
+    if kind == "outcome":  # No page of the book stores one.
+        data, _ = OutcomeView(CATALOG["off_by_one"].check(Coordinator))._repr_mimebundle_()
+        outputs = [data]
     html = next(remove_still(data["text/html"]) for data in outputs if f'data-widget="{kind}"' in data["text/html"])
     recorded = record_still(chromium, html)
     assert find_still(recorded) and record_still(chromium, recorded) == recorded

@@ -125,7 +125,7 @@ def test_introduction_runs_and_stage_forks(lite):
     lite.get_by_role("button", name="Back to the text").click()
     save_and_reopen(lite)
     lite.locator("[data-widget=figure] li", has_text="C crashes before voting.").wait_for()
-    lite.get_by_text("run this cell again").wait_for()
+    lite.locator("[data-widget=figure] img").wait_for()
     assert lite.get_by_text("model not found").count() == 0
     follow_link(lite, re.compile("^consensus$"), "book/glossary.md")
     lite.evaluate(f"{NOTEBOOK}.dispose()")

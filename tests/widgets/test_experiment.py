@@ -53,6 +53,15 @@ def test_interrupted_setting_replaces_the_old_result_with_a_message(measure):
         assert "Interrupted" not in getattr(experiment.children[-1], "value", "")
 
 
+def test_output_to_save_follows_the_sliders_even_to_an_error():
+    experiment = Experiment(lambda nodes, groups: {"Size": nodes // groups}, nodes=[12], groups=[1, 0, 2])
+    *_, status, _ = experiment.children
+    for groups, text in [(0, "ZeroDivisionError"), (2, "Size: 6")] * 2:
+        experiment.sliders["groups"].value = groups
+        assert f"Groups: {groups}" in status.output["text/html"]
+        assert text in status.output["text/html"] and text in status.output["text/plain"]
+
+
 def test_plot_marks_the_first_slider_in_every_axes():
     figures = []
 

@@ -113,6 +113,11 @@ def test_static_representations_are_complete_and_deterministic():
     assert all(data[kind] == second[kind] for kind in ("text/html", "text/plain"))
 
 
+@pytest.mark.parametrize(("step", "pictured"), [(0, len(RUN)), (2, 2)])
+def test_alt_text_describes_the_end_in_place_of_the_start(step, pictured):
+    assert f"after {pictured} of {len(RUN)} events" in Stage(RUN, step=step).fallback_html
+
+
 def test_requests_prefer_stage_classes():
     class MajorityVote(CheckThenAct):
         """Shadows the built-in protocol of the same name."""

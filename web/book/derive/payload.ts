@@ -54,4 +54,6 @@ export interface DerivePayload {
   drafts: DraftSummary[];
   /** The details of each draft, by name. */
   details: Record<string, DraftDetails>;
+  /** For a stored picture: open at the first level, however far the reader has come. */
+  ignores_progress?: boolean;
 }

@@ -42,13 +42,17 @@ interface MajoritiesPayload {
   fills: Fills;
   /** By whether the first group is a majority (0 or 1), and then the second. */
   verdicts: Verdicts[][];
+  /** For a stored picture: the members that the second group starts out with. */
+  second_group?: string[];
 }
 
 /** The names of the members of each side. */
 type Groups = string[][];
 
-/** The first group starts out as a majority, and the second is empty. */
-const createGroups = ({ names, majority }: Cluster): Groups => [names.slice(0, majority), []];
+/** The first group starts out as a majority. */
+function createGroups({ names, majority }: Cluster, second: string[] = []): Groups {
+  return [names.slice(0, majority), second];
+}
 
 function getToggle({ toggles }: Side, isMember: boolean, isShared: boolean) {
   const [outside, onlyHere, inBoth] = toggles;
@@ -88,7 +92,7 @@ function describeGroups(payload: MajoritiesPayload, cluster: Cluster, groups: Gr
 export function Majorities({ payload }: WidgetProps<MajoritiesPayload>) {
   const { clusters, sides, fills } = payload;
   const [cluster, setCluster] = useState(clusters[payload.open]);
-  const [groups, setGroups] = useState(createGroups(cluster));
+  const [groups, setGroups] = useState(createGroups(cluster, payload.second_group));
   const { names, majority } = cluster;
   const shared = listShared(cluster, groups);
 

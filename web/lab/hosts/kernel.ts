@@ -10,6 +10,7 @@ import { loadFonts } from "../shared/text.ts";
 import { createId } from "../shared/values.ts";
 import type { Mount, Mounted } from "../ui/mount.tsx";
 import type { SendRequest } from "../ui/services.ts";
+import { type Context, getSaver, warn } from "./saving.ts";
 
 /** The parts of the anywidget model that this host uses. */
 interface Model {
@@ -24,21 +25,14 @@ interface Model {
   widget_manager?: {
     _get_comm_info?: () => Promise<object>;
     kernel?: { statusChanged: Record<"connect" | "disconnect", (slot: StatusSlot) => void> } | null;
-    /** The notebook, in JupyterLab and JupyterLite. */
-    context?: { model: { toJSON(): any; savesStaticWidgets?: boolean } };
+    context?: Context;
   };
 }
 
 type StatusSlot = (kernel: unknown, status: string) => void;
 
-const WIDGET_VIEW = "application/vnd.jupyter.widget-view+json";
 const KERNEL_LOST =
   "The kernel has restarted or stopped. Run the cells above this one, and then this cell again.";
-
-function initialize({ model }: { model: Model }) {
-  bypassLoadTimeout(model);
-  saveAsStaticHtml(model);
-}
 
 /**
  * Receive the kernel's messages even if the widget was slow to load. anywidget holds each one until
@@ -51,29 +45,6 @@ function bypassLoadTimeout(model: Model) {
   if (!base?.comm) return;
   const handleMessage = Object.getPrototypeOf(Object.getPrototypeOf(base))._handle_comm_msg;
   if (handleMessage) base.comm.on_msg(handleMessage.bind(base));
-}
-
-/**
- * Make JupyterLab save our widgets as their static HTML. A saved view outlives its kernel, and
- * then shows "model not found" in place of the steps. Saving the widgets' state doesn't help:
- * a second save discards it, and JupyterLite may never load it.
- */
-function saveAsStaticHtml(model: Model) {
-  const notebook = model.widget_manager?.context?.model;
-  // `savesStaticWidgets` is our own flag, not JupyterLab's. It makes sure that only the first
-  // widget in a notebook wraps `toJSON`.
-  if (!notebook || notebook.savesStaticWidgets) return;
-  notebook.savesStaticWidgets = true;
-  const toJSON = notebook.toJSON.bind(notebook);
-  notebook.toJSON = () => {
-    const json = structuredClone(toJSON());
-    // An output is one of ours if its HTML starts as base.py writes it. Without the widget view,
-    // that HTML is what the saved notebook shows.
-    for (const cell of json.cells)
-      for (const { data } of cell.outputs ?? [])
-        if (String(data?.["text/html"]).startsWith('<div class="cl-')) delete data[WIDGET_VIEW];
-    return json;
-  };
 }
 
 /**
@@ -137,6 +108,13 @@ async function fetchBundle(model: Model, name: string) {
 
 /** Return the anywidget front end for a line that appears when the kernel is lost. */
 export function createStatus() {
+  function initialize({ model }: { model: Model }) {
+    bypassLoadTimeout(model);
+    const saver = getSaver(model.widget_manager?.context);
+    if (!saver) return;
+    saver.replacements.set(model.get("experiment_id"), () => model.get("output"));
+    model.on("change:output", saver.markChanged);
+  }
   function render({ model, el }: { model: Model; el: HTMLElement }) {
     el.role = "status";
     return watchKernel(model, () => {
@@ -148,6 +126,11 @@ export function createStatus() {
 
 /** Return the anywidget front end for one kind of widget. */
 export function createWidget({ mount }: { mount: Mount }, kind: string) {
+  function initialize({ model }: { model: Model }) {
+    bypassLoadTimeout(model);
+    const saver = getSaver(model.widget_manager?.context);
+    saver?.addBundle(kind, { mount, css: model.get("_css") }).catch(warn);
+  }
   async function render({ model, el }: { model: Model; el: HTMLElement }) {
     await loadFonts();
     const bundles: Record<string, Promise<unknown>> = {};

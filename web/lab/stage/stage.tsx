@@ -7,11 +7,17 @@ import { useTasks } from "../ui/tasks.ts";
 import { Explore } from "./explore.tsx";
 import { Explorer } from "./explorer.ts";
 
-export function Stage({ payload, address, handle, onStep }: WidgetProps<StagePayload>) {
+interface Payload extends StagePayload {
+  /** For a stored picture: show the end in place of step 0, where nothing has happened. */
+  skips_start?: boolean;
+}
+
+export function Stage({ payload, address, handle, onStep }: WidgetProps<Payload>) {
   const tasks = useTasks();
   const explorer = useMemo(() => {
     const { entry: index = 0, step = 0 } = payload.open ?? {};
-    const steps = payload.entries.map((_, i) => (i === index ? step : 0));
+    const opening = payload.skips_start && step === 0 ? Infinity : step;
+    const steps = payload.entries.map((_, i) => (i === index ? opening : 0));
     return new Explorer(createSessions(payload, address?.key), { index, steps }, tasks);
   }, [payload, tasks]);
   const { player } = explorer;
