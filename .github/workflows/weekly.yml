@@ -55,4 +55,47 @@ jobs:
       - run: make browser html
       # Don't use make after this step, because it can reinstall the pinned versions.
       - run: .venv/bin/pip install --upgrade jupyterlab ipywidgets jupyterlab-widgets anywidget
-      - run: .venv/bin/pytest -v -m '' tests/jupyterlab/test_lab.py -k 'not installed_versions'
+      - run: .venv/bin/pytest -v -m '' tests/jupyterlab/test_lab.py tests/jupyterlab/test_saving.py -k 'not installed_versions'
+
+  laptop:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - os: windows-latest
+            shell: cmd
+            python: py
+            activate: call .venv\Scripts\activate
+          - os: macos-latest
+            shell: bash
+            python: python3
+            activate: source .venv/bin/activate
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    defaults:
+      run:
+        shell: ${{ matrix.shell }}
+    env:
+      PY_PYTHON: "3.12"  # the version that `py` starts
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
+        with:
+          python-version: ${{ env.PY_PYTHON }}
+      # Command Prompt reports only the last command's status, so each step checks one thing.
+      - run: ${{ matrix.python }} -m venv .venv
+      - name: Install as the README says
+        run: |
+          ${{ matrix.activate }}
+          pip install -r requirements.txt
+      - name: Run a chapter
+        run: |
+          ${{ matrix.activate }}
+          pytest --nbval book/voting.ipynb
+      - name: Grade an answer
+        run: |
+          ${{ matrix.activate }}
+          python -c "from tests.book_package.grading.answers import read_solution; print(read_solution('off_by_one'))" > answer.py
+          python -m consensus_book.grade off_by_one answer.py
