@@ -73,7 +73,8 @@ MISSIONS: list[Mission] = [
     {
         "id": "overwritten",
         "title": "Get an entry overwritten",
-        "situation": "A is cut off, and thinks it still leads. In two moves, make a server replace an entry in its log.",
+        "situation": "A is cut off, and thinks it still leads. "
+        "In two moves, make a server replace an entry in its log.",
         "tip": "Each row is a log. T2 is term 2.",
         "hint": "A leader that's cut off still takes commands, but its log gives way when it returns.",
         "lesson": "Raft is still safe: that entry wasn't committed, so no client was told that it succeeded.",
