@@ -82,8 +82,8 @@ leader_knows = Misconception(
         ("B -> Bob Answer", "Bob writes blue, and B tells him that it’s done.", ["Bob", "B.state", "B -> Bob Answer"]),
         (
             "A -> Alice Answer",
-            "A still thinks it’s the leader, so it tells Alice that the value is red. Bob has "
-            "already changed it to blue.",
+            "A tells Alice red, but Bob has already written blue. Real Raft would first check that A "
+            "is still the leader.",
             ["Alice", "A.state", "B.state", "A -> Alice Answer"],
         ),
     ],
