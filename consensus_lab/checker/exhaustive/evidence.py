@@ -26,7 +26,7 @@ from consensus_lab.checker.search.predicates import Predicate, create_test, get_
 from consensus_lab.checker.search.quiescence import drain
 from consensus_lab.checker.search.reduction import ReducedSpace
 from consensus_lab.model.engine.transitions import ENVIRONMENT, StateSpace, Vector
-from consensus_lab.model.properties.definitions import Assertion, Property, add_assertion, evaluate
+from consensus_lab.model.properties.definitions import Assertion, Property, add_assertion, evaluate, prepare_system
 from consensus_lab.model.properties.temporal import LeadsTo
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
@@ -45,6 +45,8 @@ class Evidence:
 
     Attributes
     ----------
+    given_system : System
+        The caller's system. The one that is searched may also have history variables; see `Property.prepare`.
     space : StateSpace
         The space that is being searched. `start_over` sets it, and everything else that the search finds.
     search : Search
@@ -63,7 +65,8 @@ class Evidence:
         self.constraint = constraint
         # The predicates share this object, so a new time limit changes its `end` instead of replacing it.
         self.deadline = Deadline()
-        self._start = start
+        self.given_system = start.system
+        self._start = start.with_classes(prepare_system(start.system, properties))
         self._properties = properties
 
     def start_over(self, space: StateSpace) -> None:

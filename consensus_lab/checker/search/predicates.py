@@ -15,7 +15,7 @@ from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.engine.states import LocalState
 from consensus_lab.model.engine.transitions import ENVIRONMENT, SITES, Vector, get_space
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.properties.definitions import Property, check_property, evaluate
+from consensus_lab.model.properties.definitions import Property, check_property, evaluate, get_fields_read
 from consensus_lab.model.properties.temporal import EveryStep, Sometimes
 from consensus_lab.model.system import System
 
@@ -66,9 +66,7 @@ class Summarizer:
         return *[known.get(site.local) or self._number(site.local) for site in vector[SITES]], vector[ENVIRONMENT]
 
     def _number(self, local: LocalState) -> int:
-        state = local.snapshot
-        values = [local.fields.get(name) for name in self._fields]
-        contents = state.decisions, state.failure, state.up, *values
+        contents = local.summarize(self._fields)
         number = self._by_contents.setdefault(contents, len(self._by_contents) + 1)
         self._by_state[local] = number
         return number
@@ -107,8 +105,7 @@ class Predicate:
         self._system = system
         self._deadline = deadline
         self._at_endings = at_endings
-        # A subclass may read more fields, so it doesn't inherit this declaration.
-        self.fields: tuple[str, ...] | None = vars(type(prop)).get("_fields_read")
+        self.fields = get_fields_read(prop)
         self._summarize = get_view if self.fields is None else Summarizer(self.fields).summarize
         self._results: dict[Hashable, bool] = {}
 

@@ -28,7 +28,7 @@ def is_same_decision(a: Value, b: Value) -> bool:
     """
     if type(a) in PLAIN_TYPES:
         return type(a) is type(b) and a == b
-    return _to_key(a) == _to_key(b)
+    return to_decision_key(a) == to_decision_key(b)
 
 
 def show_decision(value: Value, others: Sequence[Value]) -> str:
@@ -63,14 +63,14 @@ def _split(value: Value) -> tuple[type, Sequence[Value] | None]:
     return cls, None
 
 
-def _to_key(value: Value) -> Hashable:
+def to_decision_key(value: Value) -> Hashable:
     """Return a key that two values share if and only if they count as the same decision."""
     cls, parts = _split(value)
     if parts is None:
         return cls, value
     if cls in (set, dict):  # their order doesn't matter
-        return cls, frozenset(map(_to_key, parts))
-    return cls, tuple(map(_to_key, parts))
+        return cls, frozenset(map(to_decision_key, parts))
+    return cls, tuple(map(to_decision_key, parts))
 
 
 def _describe_type(value: Value) -> str:

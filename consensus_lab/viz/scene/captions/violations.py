@@ -6,9 +6,9 @@ For example: "But A decided red", or "Now every node has decided."
 from collections.abc import Iterable, Iterator
 
 from consensus_lab.model.properties.fairness import omit_delivered
-from consensus_lab.model.values.text import quote_property
 from consensus_lab.viz.scene.printing.phrases import join_phrases
 from consensus_lab.viz.scene.types import PropertyStatus
+from consensus_lab.viz.scene.verdicts import name_violation
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 
@@ -30,11 +30,11 @@ def _describe_violation(view_model: RunViewModel, verdict: PropertyStatus, step:
         if old_decisions:
             return f"But it had decided {old_decisions[0]}."
         return _describe_conflicts(view_model, step, new_decisions[-1])
-    if verdict["name"] == "Validity":
+    if verdict["name"] == "Validity" and new_decisions != old_decisions:
         return "But nobody has proposed it."
     if verdict["name"] == "Termination" and run.system.is_quiescent(omit_delivered(run.rewind(step))):
         return _describe_deadlock(view_model, step)
-    return f"{quote_property(verdict['name'], humanize=True)} is violated: {verdict['why']}."
+    return f"{name_violation(verdict)}: {verdict['why']}."
 
 
 def _describe_conflicts(view_model: RunViewModel, step: int, decision: str) -> str:
