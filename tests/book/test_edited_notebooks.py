@@ -21,7 +21,6 @@ EDITS = [(name, edit) for name, listing in LISTINGS.items() for edit in listing.
     ("Paxos", Suggestion("", "a larger quorum", "len(self.votes) >= self.majority", "len(self.votes) > self.majority")),
     ("Paxos", Suggestion("", "no messages", "self.broadcast(Prepare(self.ballot))", "pass")),
 ]
-UNPLAYABLE = "What if it ignores the previous entry's term?"  # The follower accepts a request that it should reject.
 # The how-to guides use only the library, whose figures have no printed captions to keep.
 FIGURE_PAGES = [
     page for page in PAGES if not page.startswith("how_to/") and any(read_payloads(read_cells(page), "figure"))
@@ -180,14 +179,17 @@ def draw_figures(name, code):
 @pytest.mark.parametrize(("name", "edit"), EDITS, ids=[f"{name}: {edit.question}" for name, edit in EDITS])
 def test_figures_follow_an_edited_listing_without_their_captions(name, edit):
     code = edit.apply(read_code(LISTINGS[name]))
-    if edit.question == UNPLAYABLE:
-        with pytest.raises(ProtocolError, match="AppendEntries, is not possible: no matching message is in flight"):
-            draw_figures(name, code)
-        return
     figures = draw_figures(name, code)
     assert figures or name in ("Voter", "TakesOver")  # No figure runs these directly.
     for figure in figures:
         assert_has_only_automatic_captions(figure)
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("edit", LISTINGS["Coordinator"].suggestions, ids=lambda edit: edit.question)
+def test_figure_of_a_subclass_follows_an_edit_of_its_parent(edit):
+    code = read_code(LISTINGS["Coordinator"])
+    assert_has_only_automatic_captions(draw("consensus", "Split brain", (code, edit.apply(code))))
 
 
 @pytest.mark.ci

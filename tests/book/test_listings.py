@@ -109,7 +109,8 @@ def test_every_protocol_is_editable_and_later_cells_use_it(page):
     node_classes, listed = {"Node", "Raft"}, set()
     for index, cell in enumerate(cells):
         for item in [] if cell.metadata.get("tags") else ast.parse(cell.source).body:
-            if isinstance(item, ast.ClassDef) and {*map(ast.unparse, item.bases)} & (node_classes | listed):
+            has_code = isinstance(item, ast.ClassDef) and any(isinstance(part, ast.FunctionDef) for part in item.body)
+            if has_code and {*map(ast.unparse, item.bases)} & (node_classes | listed):
                 listed.add(item.name)
                 assert not [later for later in cells[index + 1 :] if item.name in find_globals(later.source)[1]]
     assert listed == {name for name, listing in catalog.LISTINGS.items() if listing.chapter == page}

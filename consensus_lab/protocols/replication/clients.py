@@ -5,7 +5,7 @@ ran the command and the reply was lost, so it retries with another server. To ma
 and servers apply each number once (`state_machines.ExactlyOnce`).
 """
 
-from consensus_lab import Message, Node
+from consensus_lab import Message, Node, ProtocolError
 
 
 class Request(Message):
@@ -31,8 +31,8 @@ class Answer(Message):
 class Client(Node):
     """A client that sends commands one at a time, and tries the next server after a timeout.
 
-    A proposal is a command or a tuple of commands. List clients after the servers:
-    ``System([MultiPaxos] * 3 + [Client] * 2, ...)``.
+    A proposal is a command or a tuple of commands, so a command that is itself a tuple must be inside another. List
+    clients after the servers: ``System([MultiPaxos] * 3 + [Client] * 2, ...)``.
 
     References
     ----------
@@ -50,6 +50,8 @@ class Client(Node):
     retry_timeout = 20.0  # how long to wait for an answer
 
     def propose(self, value):
+        if isinstance(value, list) and any(isinstance(item, Message) for item in value):
+            raise ProtocolError(f"several commands must be a tuple, got the list {value!r:.80}; use tuple(commands)")
         idle = not self.queue
         self.queue += value if isinstance(value, tuple) else (value,)
         if idle:

@@ -12,6 +12,7 @@ stays behind until it has a command of its own. `multi_paxos` avoids all three p
 """
 
 from consensus_lab import Message
+from consensus_lab.model.values.snapshots import copy_value
 from consensus_lab.protocols.paxos.synod import NO_BALLOT
 from consensus_lab.protocols.replication.clients import Request
 from consensus_lab.protocols.replication.replicas import Replica
@@ -134,7 +135,7 @@ class ReplicatedLog(Replica):
                 self.promises[sender] = accepted
                 if len(self.promises) >= self.majority:
                     entry = self.select_value()
-                    self.proposal = entry
+                    self.proposal = copy_value(entry)  # `pending` may hold it too
                     self.promises = {}
                     self.broadcast(Accept(slot, ballot, entry))
             case Accept(slot, ballot, entry) if ballot >= self.ballots.get(slot, NO_BALLOT):

@@ -25,6 +25,7 @@ commit.
 """
 
 from consensus_lab import Message
+from consensus_lab.model.values.snapshots import copy_value
 from consensus_lab.protocols import ExactlyOnce, RegisterMachine
 from consensus_lab.protocols.paxos import NO_BALLOT, Accepted, Prepare
 from consensus_lab.protocols.replication.clients import Request
@@ -139,7 +140,7 @@ class Register(Server):
         """Apply the oldest pending entry, and return the new state and the first command ever applied."""
         entry = self.pending[0]
         state, _ = ExactlyOnce(self.machine).apply(state, entry)
-        return state, entry.command if first is None else first
+        return state, copy_value(entry.command) if first is None else first
 
     def finish_ballot(self, state, first):
         """Record the chosen state, answer clients, and start a ballot for the next pending entry."""

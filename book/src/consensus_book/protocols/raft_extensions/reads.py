@@ -17,6 +17,7 @@ from consensus_book.protocols.raft_extensions.confirmed_reads import ConfirmedRe
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft import RequestVote
 from consensus_lab.protocols.raft.messages import InTerm
+from consensus_lab.protocols.state_machines import apply_to_copy
 
 
 class ConfirmLeader(InTerm):
@@ -52,7 +53,8 @@ class LocalReadRaft(Raft):
 
     def answer_read(self, entry):
         """Answer a read from the local state machine."""
-        _, answer = self.machine.apply(self.state[0], entry.command)
+        state, _sessions = self.state
+        _, answer = apply_to_copy(self.machine, state, entry.command)
         self.reply(entry, answer)
 
 

@@ -8,6 +8,7 @@ it discards its whole log.
 Snapshots include the client sessions, so that retries are still deduplicated.
 """
 
+from consensus_lab.model.values.snapshots import copy_value
 from consensus_lab.protocols import ExactlyOnce, Raft
 from consensus_lab.protocols.raft import AppendEntriesReply
 from consensus_lab.protocols.raft.messages import InTerm
@@ -50,7 +51,8 @@ class SnapshotRaft(Raft):
 
     def restore_snapshot(self):
         """Reset the state machine and the commit index to the snapshot."""
-        self.commit_index, self.last_applied, self.state = self.base, self.base, self.snapshot
+        self.commit_index = self.last_applied = self.base
+        self.state = copy_value(self.snapshot)
 
     def learn(self, index):
         super().learn(index)
@@ -60,7 +62,8 @@ class SnapshotRaft(Raft):
     def compact(self, index, term, state):
         """Replace the log up to `index` with a snapshot. Discard the whole log if that entry does not match."""
         self.log = self.entries_after(index) if self.has_entry(index, term) else []
-        self.base, self.base_term, self.snapshot = index, term, state
+        self.base, self.base_term = index, term
+        self.snapshot = copy_value(state)
 
     def replicate(self, to):
         if self.next_index[to] > self.base:
