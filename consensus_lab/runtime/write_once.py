@@ -8,6 +8,7 @@ client (`KeyWriteOnce`). Both work with any `WriteOnceProvider`: a `SimulatedClu
 
 from abc import ABC, abstractmethod
 from concurrent.futures import Future
+from threading import current_thread, main_thread
 
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.system import System
@@ -42,6 +43,18 @@ class WriteOnce(ABC):
     @abstractmethod
     def final_value(self) -> Future[Value]:
         """Return a future that completes with the value once the variable is initialized."""
+
+
+class PolledFuture(Future):
+    """A future that only another call of `final_value` can complete, so the main thread mustn't wait forever."""
+
+    def result(self, timeout: float | None = None) -> Value:
+        if timeout is None and not self.done() and current_thread() is main_thread():
+            raise TimeoutError(
+                "result() would wait forever, because the variable has no value yet; test done() first, and call "
+                "final_value() again after a proposal or a restart. To wait for another thread, pass a timeout"
+            )
+        return super().result(timeout)
 
 
 def require_service(system: System) -> System:
@@ -127,7 +140,7 @@ class KeyWriteOnce(WriteOnce):
         self._provider = provider
         self._node = node
         self._key = key
-        self._future = Future()
+        self._future = PolledFuture()
 
     def try_initialize(self, value: Value) -> None:
         self._provider._propose(self._node, PutIfAbsent(self._key, value))

@@ -12,7 +12,7 @@ from consensus_lab.runtime import SimulatedCluster
 from tests.book.variables import load_variables, read_cells
 from tools.cells import run_cell
 
-A, B, C, D = range(4)
+A, B, C = range(3)
 SEEDS = [range(3), pytest.param(range(3, 30), marks=pytest.mark.ci), pytest.param(range(200), marks=pytest.mark.slow)]
 
 
@@ -88,6 +88,12 @@ def test_every_slot_can_be_used_and_no_more(replication):
     assert replication.run("replication-race", ("range(20)", "range(3)"))[-1] == "Balance: 30 on A, 30 on B"
     with pytest.raises(RuntimeError, match="All 2 slots are full"):
         replication.run("replication-race", ("range(20)", "range(2)"))
+
+
+def test_mutable_command_is_refused_before_it_reaches_a_slot(replication):
+    with pytest.raises(TypeError, match="must be immutable"):
+        replication.run("replication-race", ("Add(100)", "[100]"))
+    assert not replication.variables.c.waiting
 
 
 class History(Machine):

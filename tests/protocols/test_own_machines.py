@@ -2,7 +2,7 @@
 
 import random
 import time
-from collections import defaultdict
+from collections import defaultdict, namedtuple
 
 import pytest
 
@@ -81,9 +81,18 @@ def test_machine_must_be_an_instance(protocol):
         run_service(protocol, Seats, Reserve([1]))
 
 
-def test_list_of_commands_is_refused():
+Row = namedtuple("Row", ["seats"])
+
+
+@pytest.mark.parametrize("commands", [[Reserve([1]), "list"], [Row([1]), Row([2])], [("book", 1), ("book", 2)]])
+def test_list_of_commands_is_refused(commands):
     with pytest.raises(ProtocolError, match="must be a tuple"):
-        run_service(Raft, Seats(), [Reserve([1]), Reserve([2])])
+        run_service(Raft, Seats(), commands)
+
+
+@pytest.mark.parametrize("command", [["book", 1], Row([1])])
+def test_other_list_or_named_tuple_is_one_command(command):
+    assert run_service(CoordinatedMachine, Raft.machine, command).last[3].answers == ((1, command, None),)
 
 
 @pytest.mark.parametrize("protocol", [Raft, MultiPaxos, CoordinatedMachine])

@@ -5,6 +5,8 @@ ran the command and the reply was lost, so it retries with another server. To ma
 and servers apply each number once (`state_machines.ExactlyOnce`).
 """
 
+from dataclasses import is_dataclass
+
 from consensus_lab import Message, Node, ProtocolError
 
 
@@ -28,10 +30,20 @@ class Answer(Message):
     label = "{answer}"
 
 
+def split_commands(proposal: object) -> tuple:
+    """Return the commands in a client's proposal. Raise ProtocolError for a list that seems to hold several."""
+    if isinstance(proposal, list) and proposal:
+        has_message = any(isinstance(item, Message) for item in proposal)
+        if has_message or all(is_dataclass(item) or isinstance(item, tuple) for item in proposal):
+            fix = "use tuple(commands), or (command,) if the list is one command"
+            raise ProtocolError(f"a client's commands must be a tuple, got the list {proposal!r:.80}; {fix}")
+    return proposal if type(proposal) is tuple else (proposal,)  # A named tuple is one command.
+
+
 class Client(Node):
     """A client that sends commands one at a time, and tries the next server after a timeout.
 
-    A proposal is a command or a tuple of commands, so a command that is itself a tuple must be inside another. List
+    A proposal is a command or a tuple of commands, so a command that is a plain tuple must be inside another. List
     clients after the servers: ``System([MultiPaxos] * 3 + [Client] * 2, ...)``.
 
     References
@@ -50,10 +62,8 @@ class Client(Node):
     retry_timeout = 20.0  # how long to wait for an answer
 
     def propose(self, value):
-        if isinstance(value, list) and any(isinstance(item, Message) for item in value):
-            raise ProtocolError(f"several commands must be a tuple, got the list {value!r:.80}; use tuple(commands)")
         idle = not self.queue
-        self.queue += value if isinstance(value, tuple) else (value,)
+        self.queue += split_commands(value)
         if idle:
             self.send_request()
 
