@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from consensus_book.challenges.paxos.tasks import PATIENCE
 from consensus_book.exercises import CATALOG
 from tests.book_package.grading.answers import grade, read_solution
 
@@ -94,3 +95,52 @@ def test_candidate_may_draw_from_a_range_that_is_too_long_to_list():
 """
     outcome = grade("raft_election", extend_solution("raft_election", methods), case=0)
     assert outcome.passed, outcome
+
+
+@pytest.mark.parametrize("tries", [8, 20])
+def test_taking_the_most_common_vote_after_many_tries_fails(tries):
+    methods = f"""
+    def start(self):
+        self.set_timer("wait", after=5)
+
+    def timeout(self, name):
+        if self.decided is None:
+            self.tries += 1
+            self.start()
+            votes = sorted(self.votes.values())
+            if self.tries >= {tries} and len(votes) >= self.majority:
+                self.decide(max(votes, key=votes.count))
+"""
+    assert grade("split_vote", extend_solution("split_vote", methods), case=-1).headline == "Agreement is violated"
+
+
+@pytest.mark.parametrize(
+    "retry",
+    [
+        "super().timeout(name)",
+        "self.resend(name) if self.votes and self.tries < 21 else self.start_over(name)",
+    ],
+    ids=["with new ballots", "within a ballot"],
+)
+@pytest.mark.parametrize("tries", [pytest.param(3, marks=pytest.mark.slow), 20])
+def test_settling_for_two_votes_after_many_tries_fails(tries, retry):
+    methods = f"""
+    def timeout(self, name):
+        self.tries += 1
+        {retry}
+
+    def resend(self, name):
+        self.set_timer(name, after=6)
+        self.broadcast(Accept(self.ballot, self.proposal))
+
+    def start_over(self, name):
+        self.tries = 0
+        super().timeout(name)
+
+    def receive(self, sender, message):
+        super().receive(sender, message)
+        if message == Accepted(self.ballot) and self.tries >= {tries} and len(self.votes) == 2 and self.decided is None:
+            self.decide(self.proposal)
+"""
+    case = CATALOG["write_paxos"].cases.index(PATIENCE)
+    assert grade("write_paxos", extend_solution("write_paxos", methods), case).headline == "Agreement is violated"
