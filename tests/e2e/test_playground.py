@@ -179,3 +179,42 @@ def test_text_is_large_enough_that_a_phone_does_not_zoom(new_page, harness_url):
     page.locator(".cl-fig").wait_for()
     assert min(list_font_sizes(page)) >= 16
     assert page.evaluate("document.documentElement.scrollWidth <= 390")
+
+
+PAYMENT = """
+from datetime import UTC, datetime, timedelta
+from decimal import Decimal
+from pathlib import Path
+from uuid import UUID
+
+from consensus_lab import Message, Node
+
+class Pay(Message):
+    value: str
+    details: object
+
+class Shop(Node):
+    def propose(self, value):
+        self.send((self.id + 1) % len(self.nodes), Pay(value, {}))
+
+    def receive(self, sender, message):
+        self.decide(message.value)
+"""
+
+
+def test_violation_is_drawn_or_else_shown_as_text(site, page, axe):
+    page.goto(f"{site}/book/your_protocol.html")
+    page.locator(".cm-editor").wait_for()
+    for _ in range(2):
+        enter_code(
+            page, PAYMENT.format('(Decimal("9.90"), datetime(2026, 1, 1, tzinfo=UTC), timedelta(1), UUID(int=1))')
+        )
+        check(page)
+        expect(page.locator(".cl-result .cl-fig")).to_contain_text("9.90")
+        expect(page.locator(".cl-run-text")).to_have_count(0)
+
+        enter_code(page, PAYMENT.format('Path("<b>bill")'))
+        check(page)
+        expect(page.locator(".cl-run-text pre")).to_contain_text("Pay(value=red, details=<b>bill): decides red")
+        assert "Agreement" in get_headline(page)
+    assert_accessible(page, axe, within=".cl-exercise")

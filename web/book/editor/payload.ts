@@ -77,6 +77,8 @@ export interface CheckResult {
   can_resume?: boolean;
   /** The runs to replay, if there are any. */
   stage?: CheckRuns | null;
+  /** Instead of `stage`. */
+  transcript?: CheckTranscript;
   hint?: string;
   /** How an edited listing compares with the printed one. */
   comparison?: string;
@@ -90,6 +92,12 @@ export interface CheckResult {
 interface CheckRuns {
   entries: CheckEntry[];
   roles?: FigurePayload["roles"];
+}
+
+/** The runs of a result as text, if they can't be drawn. */
+interface CheckTranscript {
+  why: string;
+  text: string;
 }
 
 type Entry = StagePayload["entries"][number];

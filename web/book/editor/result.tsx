@@ -21,7 +21,7 @@ function getStatus({ kind, note }: CheckResult): Status | "noted" {
 /** `children` go under the headline. */
 export function Result(props: ReplayProps & { children?: ComponentChildren }) {
   const { model, checked } = props;
-  const { headline, note, comparison, why, output, hint, stage, lines = [] } = checked;
+  const { headline, note, comparison, why, output, hint, stage, transcript, lines = [] } = checked;
   const status = getStatus(checked);
   const isStale = model.isStale.value;
   // The playground has no title above the result, so the headline gets a higher heading level.
@@ -90,6 +90,12 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
       {checked.can_resume && <ResumeButtons model={model} />}
       {isStale && <p class="cl-stale">Your code has changed since this check.</p>}
       {stage && <Replay {...props} isTitled={status !== "violated"} />}
+      {transcript && (
+        <div class="cl-output cl-run-text">
+          {transcript.why}
+          <pre tabindex={0}>{transcript.text}</pre>
+        </div>
+      )}
       {lines.length > 0 && <RequirementList lines={lines} />}
     </div>
   );

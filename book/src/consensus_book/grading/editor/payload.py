@@ -25,6 +25,13 @@ class CheckRuns(TypedDict):
     roles: list[str] | None  # a word for each node
 
 
+class CheckTranscript(TypedDict):
+    """The runs of a result as text, if they can't be drawn."""
+
+    why: str
+    text: str
+
+
 class CheckResult(TypedDict):
     """An `Outcome`, which describes these fields, or an error that kept the code from being checked."""
 
@@ -37,6 +44,7 @@ class CheckResult(TypedDict):
     can_resume: NotRequired[bool]
     comparison: NotRequired[str]
     stage: NotRequired[CheckRuns | None]
+    transcript: NotRequired[CheckTranscript]  # instead of `stage`
     note: NotRequired[str]  # If the code passed but broke a rule, the headline says where, and this says the rest.
     output: NotRequired[str]  # what the code printed as it loaded
     class_name: NotRequired[str]  # of the protocol that was checked, for code that may define several
