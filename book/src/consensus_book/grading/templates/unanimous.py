@@ -9,13 +9,13 @@ class Say(Message):
 
 
 class Unanimous(Node):
-    received: dict = {}  # node -> value
+    heard: dict = {}  # node -> value
 
     def propose(self, value):
         self.broadcast(Say(value))
 
     def receive(self, sender, message):
-        self.received[sender] = message.value
-        wanted = set(self.received.values())
-        if len(self.received) == len(self.nodes) and len(wanted) == 1:
+        self.heard[sender] = message.value
+        wanted = set(self.heard.values())
+        if len(self.heard) == len(self.nodes) and len(wanted) == 1:
             self.decide(message.value)
