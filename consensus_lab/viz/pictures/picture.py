@@ -33,7 +33,7 @@ class Picture:
     svg : str
         The image as a file that stands alone, with the light theme's colors written out and a white background.
     themed_svg : str
-        The image for a page, with no background, and with colors that follow the page's theme.
+        The image for a page, with colors that follow the page's theme.
 
     Raises
     ------
@@ -148,7 +148,9 @@ def _apply_theme(svg: str) -> str:
     """Replace palette colors with CSS variables and use the page's font."""
     svg = re.sub("<[^>]*>", _apply_theme_to_tag, svg[svg.index("<svg") :])  # the text between tags is the user's
     head, rest = svg.split(">", 1)
-    return f'{head} class="cl-plot"><style>{style.build_css(".cl-plot")}</style>{rest}'
+    # VS Code gives an image the system's theme, whatever is behind it, so a plot needs its own background.
+    head += ' class="cl-plot" style="background:var(--surface)"'
+    return f"{head}><style>{style.build_css('.cl-plot')}</style>{rest}"
 
 
 def _apply_theme_to_tag(match: re.Match[str]) -> str:
