@@ -42,7 +42,9 @@ export function TemplateForm({ model }: ModelProps) {
             value={draft.property.value}
             onInput={(event) => draft.setProperty(readInput(event.currentTarget, event))}
             onKeyDown={(event) => {
-              if (event.key === "Enter") model.check();
+              if (event.key !== "Enter") return;
+              event.preventDefault();
+              model.check();
             }}
           />
         </label>

@@ -9,6 +9,7 @@
 import { type ComponentChildren, type ComponentType, createRef, type Ref, render } from "preact";
 import { useErrorBoundary } from "preact/hooks";
 import type { Run } from "../scene/run.ts";
+import { stopWidgetKey } from "./notebooks.ts";
 import { type Services, ServicesContext } from "./services.ts";
 
 /** A widget's identity on a page. Notebooks have none, and neither do most nested widgets. */
@@ -68,6 +69,7 @@ export const createMount =
 
     // Every kind of widget gets `cl-stage`, not only the stage. The shared styles are scoped to it.
     element.classList.add("cl-stage", `cl-${kind}`);
+    element.addEventListener("keydown", stopWidgetKey);
     element.replaceChildren();
     render(
       <ServicesContext.Provider value={services}>

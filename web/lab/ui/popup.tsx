@@ -5,13 +5,19 @@ import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { classes } from "../shared/values.ts";
 import { findFocused, NO_SCROLL, useEvent, useLatest } from "./hooks.ts";
+import { findWidget, isVSCode } from "./notebooks.ts";
 
 const MARGIN = 8; // pixels from the anchor and from the edges of the window
-const MIDDLEWARE = [
-  offset(MARGIN),
-  flip({ fallbackPlacements: ["left", "bottom", "top"], crossAxis: false, padding: MARGIN }),
-  shift({ crossAxis: true, padding: MARGIN, limiter: limitShift() }),
-];
+
+/** Keep a popup inside the window or, in VS Code, inside its widget, since cells would cover it. */
+function createMiddleware(popup: Element) {
+  const limits = { padding: MARGIN, boundary: isVSCode() ? findWidget(popup) : undefined };
+  return [
+    offset(MARGIN),
+    flip({ ...limits, fallbackPlacements: ["left", "bottom", "top"], crossAxis: false }),
+    shift({ ...limits, crossAxis: true, limiter: limitShift() }),
+  ];
+}
 
 interface Props {
   /** Return the element to appear beside. It is a function because pictures replace their parts. */
@@ -40,8 +46,9 @@ export function Popup(props: Props) {
         return box;
       },
     };
+    const middleware = createMiddleware(popup);
     async function place() {
-      const options = { strategy: "fixed", placement: "right", middleware: MIDDLEWARE } as const;
+      const options = { strategy: "fixed", placement: "right", middleware } as const;
       const { x, y } = await computePosition(reference, popup, options);
       Object.assign(popup.style, { left: `${x}px`, top: `${y}px` });
     }
