@@ -4,6 +4,7 @@ import base64
 import io
 import json
 import secrets
+from contextlib import contextmanager
 
 import nbformat
 import pytest
@@ -18,7 +19,7 @@ from consensus_lab.widgets import Figure
 from tests.browser import POLL_INTERVAL_MS, page_factory
 from tests.jupyterlab.chapter import NOTEBOOK, find_errors, open_chapter, run_all, save_and_reopen, wait_for_kernel
 from tools.notebooks import METADATA, WIDGET_VIEW
-from tools.stills import STILL, list_pictured_outputs
+from tools.stills import STILL, list_pictured_outputs, remove_still
 
 IMPORTS = """
 from consensus_lab import System, simulate
@@ -111,6 +112,35 @@ def save(page):
     page.evaluate("jupyterapp.commands.execute('docmanager:save')")
 
 
+def save_as(page, path):
+    page.evaluate(f"() => {{ window.saving = {NOTEBOOK}.context.saveAs() }}")
+    page.locator(".jp-Dialog input").fill(path)
+    page.locator(".jp-Dialog .jp-mod-accept").click()
+    return page.evaluate("saving")
+
+
+@contextmanager
+def limit_uploads(page, size):
+    """Refuse to write more than `size` bytes, as a proxy does."""
+
+    def handle(route):
+        if len(route.request.post_data_buffer or b"") > size:
+            route.fulfill(status=413, content_type="text/html", body="<h1>413 Request Entity Too Large</h1>")
+        else:
+            route.fallback()
+
+    page.route("**/api/contents/**", handle)
+    try:
+        yield
+    finally:
+        page.unroute("**/api/contents/**", handle)
+
+
+def dismiss_error(page):
+    page.locator(".jp-Dialog", has_text="File Save Error").locator(".jp-Dialog-footer button").click()
+    expect(page.locator(".jp-Dialog")).to_have_count(0)
+
+
 def start_saving(page):
     """Save as Ctrl+S does, but only as far as the first picture."""
     intercept(page, HOLD)
@@ -201,10 +231,7 @@ def test_picture_depends_on_neither_the_windows_width_nor_its_colors(page):
 def test_save_as_includes_the_pictures(page):
     copy = f"copy-{create_notebook(page, FIGURE)}"
     run(page)
-    page.evaluate(f"() => {{ window.saving = {NOTEBOOK}.context.saveAs() }}")
-    page.locator(".jp-Dialog input").fill(copy)
-    page.locator(".jp-Dialog .jp-mod-accept").click()
-    assert page.evaluate("saving") is True
+    assert save_as(page, copy) is True
     assert any(read_pictures(page, copy))
 
 
@@ -280,3 +307,74 @@ def test_untrusted_output_is_never_mounted(page):
     save(page)
     own, strangers = read_pictures(page, path)
     assert own and not strangers and page.evaluate("drawing.count") == 1
+
+
+def test_edit_during_the_last_write_is_marked_as_unsaved(page):
+    create_notebook(page, FIGURE)
+    run(page)
+    start_saving(page)
+    page.evaluate(f"""() => {{
+        {CONTENTS}.save = (...options) => {{
+            delete {CONTENTS}.save;
+            {NOTEBOOK}.model.cells.get(0).sharedModel.setSource("Edited");
+            return {CONTENTS}.save(...options);
+        }};
+    }}""")
+    page.evaluate("drawing.resume(), saving")
+    assert page.evaluate(f"{NOTEBOOK}.model.dirty")
+
+
+def test_partly_run_chapter_is_saved_without_any_picture_once_it_is_too_large(page):
+    stored = [cell for cell in read_file(page, "book/paxos.ipynb").cells if cell.get("outputs")]
+    path = create_notebook(page, FIGURE, *stored)
+    expected = [remove_still(data["text/html"]) for data in list_pictured_outputs(read_file(page, path))]
+    assert any(read_pictures(page, path))
+    page.evaluate(f"{NOTEBOOK}.content.activeCellIndex = 1")
+    page.evaluate("jupyterapp.commands.execute('notebook:run-cell')")
+    page.locator(".cl-fig").wait_for()
+    with limit_uploads(page, len(json.dumps(stored))):
+        save(page)
+        dismiss_error(page)
+        assert not any(read_pictures(page, path))
+        set_title(page, "Edited")
+        save(page)
+    assert read_title(page, path) == "Edited" and not page.evaluate(f"{NOTEBOOK}.model.dirty")
+    assert [data["text/html"] for data in list_pictured_outputs(read_file(page, path))][1:] == expected
+
+
+def test_save_as_leaves_out_the_pictures_only_after_a_refusal_of_their_size(page):
+    path = create_notebook(page, FIGURE)
+    run(page)
+    save_as(page, f"missing/{path}")
+    dismiss_error(page)
+    save(page)
+    (picture,) = read_pictures(page, path)
+    with limit_uploads(page, len(json.dumps(read_file(page, path))) - len(picture)):
+        save_as(page, f"copy-{path}")
+        dismiss_error(page)
+        save_as(page, f"copy-{path}")
+    assert read_pictures(page, f"copy-{path}") == [None]
+
+
+def test_save_is_let_out_of_a_widget_but_save_as_is_not(page):
+    path = create_notebook(
+        page, f"from consensus_book.widgets import Exercise\ndisplay({FIGURE}, Exercise('off_by_one'))"
+    )
+    run(page)
+    page.evaluate("""() => {
+        window.saves = [];
+        jupyterapp.commands.commandExecuted.connect((_, { id, result }) => {
+            if (id.startsWith("docmanager:save")) saves.push(result);
+        });
+    }""")
+    page.locator(".cl-exercise").scroll_into_view_if_needed()
+    for selector in ".cl-next", ".cl-exercise .cm-content", ".cl-fig button:has-text('Explore')":
+        set_title(page, selector)
+        page.locator(selector).click()
+        for key in "Control+Shift+s", "Control+s":
+            page.keyboard.press(key)
+        wait_until(page, "saves.length")
+        assert len(page.evaluate("Promise.all(saves.splice(0))")) == 1
+        assert read_title(page, path) == selector
+    page.get_by_role("button", name="Back to the text").click()
+    expect(page.locator(".cl-dialog")).to_have_count(0)

@@ -21,6 +21,11 @@ def test_is_normalized(path):
 
 
 @every_notebook
+def test_fits_the_default_upload_limit_of_nginx(path):
+    assert path.stat().st_size < 2**20, "many hubs refuse to save a notebook of over 1 MiB; split the page"
+
+
+@every_notebook
 def test_every_figure_has_its_own_still(path):
     missing = []
     for cell in nbformat.read(path, as_version=4).cells:
