@@ -97,7 +97,7 @@ def test_candidate_may_draw_from_a_range_that_is_too_long_to_list():
     assert outcome.passed, outcome
 
 
-@pytest.mark.parametrize("tries", [8, 20])
+@pytest.mark.parametrize("tries", [">= 8", ">= 20", "== 8"])
 def test_taking_the_most_common_vote_after_many_tries_fails(tries):
     methods = f"""
     def start(self):
@@ -108,7 +108,7 @@ def test_taking_the_most_common_vote_after_many_tries_fails(tries):
             self.tries += 1
             self.start()
             votes = sorted(self.votes.values())
-            if self.tries >= {tries} and len(votes) >= self.majority:
+            if self.tries {tries} and len(votes) >= self.majority:
                 self.decide(max(votes, key=votes.count))
 """
     assert grade("split_vote", extend_solution("split_vote", methods), case=-1).headline == "Agreement is violated"
@@ -119,8 +119,9 @@ def test_taking_the_most_common_vote_after_many_tries_fails(tries):
     [
         "super().timeout(name)",
         "self.resend(name) if self.votes and self.tries < 21 else self.start_over(name)",
+        pytest.param("super().timeout(name) if self.votes else self.start_over(name)", marks=pytest.mark.slow),
     ],
-    ids=["with new ballots", "within a ballot"],
+    ids=["with new ballots", "within a ballot", "only in phase 2"],
 )
 @pytest.mark.parametrize("tries", [pytest.param(3, marks=pytest.mark.slow), 20])
 def test_settling_for_two_votes_after_many_tries_fails(tries, retry):
