@@ -36,6 +36,7 @@ def test_value_is_drawn_and_saved_exactly(value):
     [
         *({"decimal": [item]} for item in ["1e999999999", "1e-999999999", "0." + "1" * 1001, "NaN", "sNaN", "x", 0.1]),
         {"decimal": []},
+        {"fraction": ["1e9", None]},
         {"date": [2026, 2, 30]},
         {"datetime": ["2026-01-01T00:00:00", "UTC", 0]},
         {"time": [1, None, 0]},
