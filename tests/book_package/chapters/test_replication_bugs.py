@@ -78,7 +78,7 @@ RED, BLUE = Entry(2, 1, "red"), Entry(2, 1, "blue")
 def test_same_log_detects_conflict():
     c = with_fields(SYSTEM, log=({2: RED}, {1: RED, 2: BLUE}))
     red, blue = (f"Entry(client=2, serial=1, command={color})" for color in ("red", "blue"))
-    assert SameLog().check(c) == ((0, 1), f"slot 2: A has {red}, and B has {blue}")
+    assert SameLog().check(c) == ((0, 1), f"in slot 2, A has {red}, and B has {blue}")
 
 
 def test_same_states_detects_divergence():
