@@ -30,6 +30,22 @@ jobs:
       - run: .venv/bin/pytest -n 4 --timeout=0 -m weekly
       - run: .venv/bin/pytest -n 4 --timeout=0 -m weekly tests/e2e
 
+  older-pythons:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        python: ["3.11", "3.14"]
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
+        with:
+          python-version: ${{ matrix.python }}
+      - run: make test-all
+
   raft-on-processes:
     runs-on: ubuntu-latest
     timeout-minutes: 60
