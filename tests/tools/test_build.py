@@ -63,6 +63,14 @@ def test_warning_fails_every_build_until_it_is_fixed(checkout):
     assert checkout.read_site() == before
 
 
+def test_failed_compilation_fails_the_build(checkout):
+    before, edit = checkout.read_site(), ["try {", "try { throw new Error('Broken');"]
+    checkout.edit("web/scripts/pyodide_compile.mjs", *edit)
+    assert "Could not build the pages" in checkout.build(status=1)
+    assert checkout.read_site() == before
+    checkout.edit("web/scripts/pyodide_compile.mjs", *reversed(edit))
+
+
 def test_pages_work_before_jupyterlite_is_ready(checkout, new_page):
     release = checkout.root / "release"
     os.mkfifo(release)
