@@ -188,7 +188,7 @@ def test_playground_keeps_every_click_through_a_cut(page, connection, slow_site)
     press(page, "Try again")
     page.locator('.cl-playground:not([aria-busy="true"])').wait_for()
     press(page, "Play")
-    page.get_by_text("commits x=3").wait_for()
+    page.locator(".cl-notes").get_by_text("commits x=3").wait_for()
 
 
 @pytest.mark.parametrize("file", ["python_stdlib-*", "pyodide.asm.wasm", "pyodide-lock.json"])

@@ -181,7 +181,7 @@ MEASURE = """() => {
     const find = selector => [...document.querySelectorAll(selector)].map(part => part.getBoundingClientRect());
     const boxes = find(".cl-board :is(.pill-frame, .card-frame)");
     const overlap = (a, b) => Math.min(a.right - b.left, b.right - a.left, a.bottom - b.top, b.bottom - a.top) > 1;
-    const story = document.querySelector(".cl-story > [aria-live]");
+    const story = document.querySelector(".cl-commentary");
     return {
         layout: find(".cl-board, .card-frame, .cl-game > footer button")
             .map(({ x, y, width, height }) => [x - origin.x, y - origin.y, width, height].map(Math.round)),

@@ -103,13 +103,13 @@ def test_front_page_leads_to_a_second_leader_while_python_loads(new_page, site, 
     page.get_by_role("button", name="Crash", exact=True).tap()
     expect(page.locator(".cl-instruction")).to_have_count(0)
     page.get_by_role("button", name="Play", exact=True).tap()
-    expect(page.get_by_text("B is elected leader of term 2.")).to_be_in_viewport(ratio=1)
+    expect(page.locator(".cl-notes").get_by_text("B is elected leader of term 2.")).to_be_in_viewport(ratio=1)
     page.get_by_role("button", name="Send a command").tap()
     expect(page.get_by_text("Loading Python to change this run")).to_be_in_viewport(ratio=1)
     assert page.evaluate("scrollY") == 0
     (download,) = held
     download.continue_()
-    page.get_by_text("B commits x=2 at index 2.").wait_for()
+    page.locator(".cl-notes").get_by_text("B commits x=2 at index 2.").wait_for()
     assert read_data(page, ".node[data-state=crashed]", "node") == {str(A)}
 
 
@@ -150,7 +150,7 @@ def test_mission_split_vote(open_lab):
         skip(page, 4)
         expect(page.locator(".cl-notes p").first).to_contain_text("Split vote")
         expect(page.locator(".cl-tally p")).to_have_text(f"Votes in term {term}")
-        assert len(read_data(page, ".node[data-state=voted]", "slot")) == page.locator(".cl-tally span").count() == 3
+        assert len(read_data(page, ".node[data-state=voted]", "slot")) == page.locator(".cl-tally > span").count() == 3
         assert page.locator(".cl-tally .cast").count() == page.locator(".timer").count() == 4
         act(page, leader, "Restart")
         skip(page, 24)
@@ -251,7 +251,7 @@ def test_actions_are_queued_while_python_is_busy(open_lab):
         page.get_by_role("button", name="Send a command").click(click_count=2)
         open_menu(page, B)
         page.get_by_role("button", name="Crash", exact=True).click()
-    page.get_by_text("B crashes.").wait_for()
+    page.locator(".cl-notes").get_by_text("B crashes.").wait_for()
     assert page.locator('.entry[aria-label*="x=3"]').count() == 1
 
 

@@ -6,6 +6,7 @@ import { indexScene } from "#lab/scene/run.ts";
 import { planTiming } from "#lab/scene/timing.ts";
 import { Button } from "#lab/ui/controls.tsx";
 import { Icon } from "#lab/ui/icons.tsx";
+import { Text } from "#lab/ui/text.tsx";
 import type { Reason } from "./payload.ts";
 
 const PICTURE_HEIGHT = 300; // pixels
@@ -19,9 +20,11 @@ export function ReasonView({ reason, onDone }: { reason: Reason; onDone(): void 
       <header>
         <h3>
           <Icon name="check" />
-          {title}
+          <Text>{title}</Text>
         </h3>
-        <p>{question}</p>
+        <p>
+          <Text>{question}</Text>
+        </p>
       </header>
       {/* The text says all that the picture does, and nothing in it can be clicked. */}
       <div inert>
@@ -36,7 +39,10 @@ export function ReasonView({ reason, onDone }: { reason: Reason; onDone(): void 
       <ol>
         {points.map(({ claim, support }) => (
           <li>
-            <b>{claim}</b> {support}
+            <b>
+              <Text>{claim}</Text>
+            </b>{" "}
+            <Text>{support}</Text>
           </li>
         ))}
       </ol>

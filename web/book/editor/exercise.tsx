@@ -9,6 +9,7 @@
 import { useEffect, useMemo } from "preact/hooks";
 import { useServices } from "#lab/ui/services.ts";
 import { useTasks } from "#lab/ui/tasks.ts";
+import { Text } from "#lab/ui/text.tsx";
 import { useDraftSync } from "./draft_storage.ts";
 import { SystemForm, TemplateForm } from "./form.tsx";
 import { createModel } from "./model.ts";
@@ -60,9 +61,11 @@ export function ExerciseEditor({ payload, start, runOffer }: ExerciseEditorProps
 const CellAdvice = ({ name, class_name }: ExercisePayload) => (
   <div class="cl-prose cl-advice">
     <p>
-      This editor saves your code in the browser, not in the notebook. To save it or hand it in,
-      copy all of it into a new cell. End the cell with these lines, naming your own class if it
-      differs:
+      <Text>
+        This editor saves your code in the browser, not in the notebook. To save it or hand it in,
+        copy all of it into a new cell. End the cell with these lines, naming your own class if it
+        differs:
+      </Text>
     </p>
     <pre tabindex={0}>
       {`from consensus_book.exercises import CATALOG\nCATALOG[${JSON.stringify(name)}].check(${class_name})`}

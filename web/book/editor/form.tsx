@@ -3,6 +3,7 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { Select } from "#lab/ui/controls.tsx";
 import { NO_SCROLL } from "#lab/ui/hooks.ts";
+import { Text } from "#lab/ui/text.tsx";
 import { isEdited } from "./drafts.ts";
 import type { ModelProps } from "./model.ts";
 import { readInput } from "./spaces.ts";
@@ -21,7 +22,7 @@ export function TemplateForm({ model }: ModelProps) {
   return (
     <div class="cl-settings">
       <label>
-        <span>Start from</span>
+        <Text>Start from</Text>
         <Select
           ref={menu}
           choices={templates}
@@ -32,7 +33,7 @@ export function TemplateForm({ model }: ModelProps) {
       </label>
       {example && (
         <label>
-          <span>Custom property</span>
+          <Text>Custom property</Text>
           <input
             type="text"
             spellcheck={false}
@@ -49,7 +50,11 @@ export function TemplateForm({ model }: ModelProps) {
           />
         </label>
       )}
-      {template.about && <p class="cl-about">{template.about}</p>}
+      {template.about && (
+        <p class="cl-about">
+          <Text>{template.about}</Text>
+        </p>
+      )}
     </div>
   );
 }
@@ -60,7 +65,7 @@ export function SystemForm({ model: { payload, system, seconds } }: ModelProps) 
     <div class="cl-settings" role="group" aria-label="The system">
       {payload.budgets!.map((setting) => (
         <label>
-          <span>{setting.label}</span>
+          <Text>{setting.label}</Text>
           <Select
             choices={setting.choices}
             format={(_, i) => setting.labels[i]}
@@ -70,7 +75,7 @@ export function SystemForm({ model: { payload, system, seconds } }: ModelProps) 
         </label>
       ))}
       <label>
-        <span>Time limit</span>
+        <Text>Time limit</Text>
         <Select
           choices={TIME_LIMITS}
           format={(limit) => `${limit} seconds`}

@@ -6,10 +6,12 @@
 import { useImperativeHandle } from "preact/hooks";
 import { Dialog } from "#lab/ui/dialog.tsx";
 import { Icon } from "#lab/ui/icons.tsx";
+import { LiveRegion } from "#lab/ui/live_region.tsx";
 import { createMount, type Handle, type WidgetProps } from "#lab/ui/mount.tsx";
 import { Notice } from "#lab/ui/notice.tsx";
 import { type Services, useServices } from "#lab/ui/services.ts";
 import { useTasks } from "#lab/ui/tasks.ts";
+import { Text } from "#lab/ui/text.tsx";
 import { useDraftSync } from "./draft_storage.ts";
 import { isEdited, isStored } from "./drafts.ts";
 import { ExerciseEditor } from "./exercise.tsx";
@@ -91,11 +93,17 @@ export function Listing({
           onClick={() => open(template.name)}
         >
           {!template.name && <Icon name="edit" />}
-          <span>{template.title || "Edit"}</span>
-          {edited.includes(template) && <b class="cl-edited">Edited</b>}
+          <Text>{template.title || "Edit"}</Text>
+          {edited.includes(template) && (
+            <b class="cl-edited">
+              <Text>Edited</Text>
+            </b>
+          )}
         </button>
       ))}
-      <p role="status">{edited.length > 0 && note}</p>
+      <LiveRegion as="p" role="status">
+        <Text>{edited.length > 0 && note}</Text>
+      </LiveRegion>
       <Notice tasks={tasks} />
     </div>
   );

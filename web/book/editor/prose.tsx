@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 import { classes } from "#lab/shared/values.ts";
 import { Lines } from "#lab/ui/highlight.tsx";
 import { Icon } from "#lab/ui/icons.tsx";
+import { Text } from "#lab/ui/text.tsx";
 
 /** A fenced block. The group is the code between the fences. */
 const CODE_BLOCK = /^```\w*\n([^]*?)\n```$/m;
@@ -14,7 +15,7 @@ const INLINE_MARKUP = /(`[^`]+`|\*\*[^*]+\*\*|\*[^*]+\*|\[[^[\]]+\]\(https:[^)]+
 const isMatch = (index: number) => index % 2 === 1;
 
 function renderMarkup(token: string) {
-  if (token.startsWith("`")) return <code>{token.slice(1, -1)}</code>;
+  if (token.startsWith("`")) return <code translate={false}>{token.slice(1, -1)}</code>;
   if (token.startsWith("**")) return <strong>{token.slice(2, -2)}</strong>;
   if (token.startsWith("*")) return <em>{token.slice(1, -1)}</em>;
   const [text, href] = token.slice(1, -1).split("](");
@@ -31,10 +32,18 @@ const renderInline = (text: string) =>
 /** Render a paragraph, a list, or a paragraph followed by a list. */
 function renderBlock(text: string) {
   const [paragraph, ...items] = text.split(/^- /m);
-  const list = items.map((item) => <li>{renderInline(item.trim())}</li>);
+  const list = items.map((item) => (
+    <li>
+      <Text>{renderInline(item.trim())}</Text>
+    </li>
+  ));
   return (
     <>
-      {paragraph && <p>{renderInline(paragraph)}</p>}
+      {paragraph && (
+        <p>
+          <Text>{renderInline(paragraph)}</Text>
+        </p>
+      )}
       {list.length > 0 && <ul>{list}</ul>}
     </>
   );
@@ -61,7 +70,7 @@ export const Disclosure = (props: {
   <details class={classes("cl-disclosure", props.class)}>
     <summary>
       <Icon name="right" />
-      {props.label}
+      <Text>{props.label}</Text>
     </summary>
     {props.children}
   </details>

@@ -5,6 +5,7 @@ import { useEffect, useRef } from "preact/hooks";
 import { Button } from "#lab/ui/controls.tsx";
 import { findFocused } from "#lab/ui/hooks.ts";
 import { Icon } from "#lab/ui/icons.tsx";
+import { Text } from "#lab/ui/text.tsx";
 import type { ResultProps } from "./model.ts";
 import type { CheckResult, Status } from "./payload.ts";
 import { Disclosure } from "./prose.tsx";
@@ -46,7 +47,7 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
   const linkSteps = (text: string) =>
     text.split(/\b(step \d+)/).map((part, index) => {
       const isMatch = index % 2 === 1; // `split` puts the matches between the other parts.
-      if (!isMatch || !stage) return part;
+      if (!isMatch || !stage) return <Text>{part}</Text>;
       const [, number] = part.split(" ");
       return <StepButton model={model} step={Number(number)} label={part} />;
     });
@@ -68,17 +69,23 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
         {note && <p>{linkSteps(note)}</p>}
       </header>
       {props.children}
-      {comparison && <p class="cl-comparison">{comparison}</p>}
+      {comparison && (
+        <p class="cl-comparison">
+          <Text>{comparison}</Text>
+        </p>
+      )}
       <p class="cl-why">{linkSteps(why)}</p>
       {checked.class_name && (
         <p class="cl-checked-class">
-          Checked <code>{checked.class_name}</code>
-          {isInEditor ? ", the last protocol in your code." : "."}
+          <Text>
+            Checked <code translate={false}>{checked.class_name}</code>
+            {isInEditor ? ", the last protocol in your code." : "."}
+          </Text>
         </p>
       )}
       {output && (
         <div class="cl-output">
-          Your code printed:
+          <Text>Your code printed:</Text>
           <pre tabindex={0}>{output}</pre>
         </div>
       )}
@@ -88,11 +95,15 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
         </Disclosure>
       )}
       {checked.can_resume && <ResumeButtons model={model} />}
-      {isStale && <p class="cl-stale">Your code has changed since this check.</p>}
+      {isStale && (
+        <p class="cl-stale">
+          <Text>Your code has changed since this check.</Text>
+        </p>
+      )}
       {stage && <Replay {...props} isTitled={status !== "violated"} />}
       {transcript && (
         <div class="cl-output cl-run-text">
-          {transcript.why}
+          <Text>{transcript.why}</Text>
           <pre tabindex={0}>{transcript.text}</pre>
         </div>
       )}
@@ -106,7 +117,7 @@ const RequirementList = ({ lines }: { lines: [Status, string][] }) => (
     {lines.map(([status, text]) => (
       <li class={status}>
         <Icon name={ICONS[status]} />
-        <span>{text}</span>
+        <Text>{text}</Text>
       </li>
     ))}
   </ul>

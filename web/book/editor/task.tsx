@@ -1,13 +1,16 @@
 /* An exercise's title and task, with the list of what Check verifies. */
 
 import { Icon } from "#lab/ui/icons.tsx";
+import { Text } from "#lab/ui/text.tsx";
 import type { ModelProps } from "./model.ts";
 import { Prose } from "./prose.tsx";
 
 export const BoundsList = ({ bounds = [] }: { bounds?: string[] }) => (
   <ul>
     {bounds.map((text) => (
-      <li>{text}</li>
+      <li>
+        <Text>{text}</Text>
+      </li>
     ))}
   </ul>
 );
@@ -15,19 +18,27 @@ export const BoundsList = ({ bounds = [] }: { bounds?: string[] }) => (
 export const Task = ({ model: { payload, draft } }: ModelProps) => (
   <>
     <header class="cl-head">
-      <h3 class="cl-title">{payload.title}</h3>
+      <h3 class="cl-title">
+        <Text>{payload.title}</Text>
+      </h3>
       {draft.value.hasPassed.value && (
         <span class="cl-passed">
           <Icon name="check" />
-          Passed
+          <Text>Passed</Text>
         </span>
       )}
     </header>
     <div class="cl-prose">
       <Prose text={payload.task} />
       <details class="cl-bounds">
-        <summary>What is checked</summary>
-        <p>Check grades the last protocol in your code, so keep earlier attempts above it.</p>
+        <summary>
+          <Text>What is checked</Text>
+        </summary>
+        <p>
+          <Text>
+            Check grades the last protocol in your code, so keep earlier attempts above it.
+          </Text>
+        </p>
         <BoundsList bounds={payload.bounds} />
       </details>
     </div>

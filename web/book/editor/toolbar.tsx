@@ -6,7 +6,9 @@ import { classes } from "#lab/shared/values.ts";
 import { Button } from "#lab/ui/controls.tsx";
 import { useAfterRender } from "#lab/ui/hooks.ts";
 import { Icon } from "#lab/ui/icons.tsx";
+import { Announcement, LiveRegion } from "#lab/ui/live_region.tsx";
 import { Notice } from "#lab/ui/notice.tsx";
+import { Text } from "#lab/ui/text.tsx";
 import { addContext, download } from "./download.ts";
 import type { ModelProps } from "./model.ts";
 import type { CheckResult } from "./payload.ts";
@@ -38,16 +40,16 @@ export function Toolbar({ model, children }: ModelProps & { children?: Component
   }
   return (
     <>
-      <p class="cl-save-warning" role="status">
-        {!draft.isSaved.value && NOT_SAVED}
-      </p>
+      <LiveRegion as="p" class="cl-save-warning" role="status">
+        <Text>{!draft.isSaved.value && NOT_SAVED}</Text>
+      </LiveRegion>
       <div class="cl-tools">
         <button
           class={classes("cl-go", isRunning ? "checking" : "cl-accented")}
           onClick={() => (isRunning ? tasks.cancel() : model.check())}
         >
           <Icon name={isRunning ? "stop" : "play"} />
-          {isRunning ? "Cancel" : "Check"}
+          <Text>{isRunning ? "Cancel" : "Check"}</Text>
         </button>
         <Notice tasks={tasks} canCancel={false} />
         {draft.canRestore.value && (
@@ -62,9 +64,7 @@ export function Toolbar({ model, children }: ModelProps & { children?: Component
         <Button icon="save" text="Download" onClick={downloadCode} />
         <Button icon="reset" text="Reset" disabled={!draft.canReset.value} onClick={reset} />
         {children}
-        <span class="vh" role="status">
-          {checked && !isRunning && summarize(checked)}
-        </span>
+        <Announcement>{checked && !isRunning && summarize(checked)}</Announcement>
       </div>
     </>
   );

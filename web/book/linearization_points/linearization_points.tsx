@@ -13,6 +13,7 @@ import { pluralize } from "#lab/shared/text.ts";
 import { classes } from "#lab/shared/values.ts";
 import { Chips as ChipList } from "#lab/ui/chips.tsx";
 import type { WidgetProps } from "#lab/ui/mount.tsx";
+import { Text } from "#lab/ui/text.tsx";
 import { Puzzle } from "../games/puzzle.tsx";
 
 /** An operation, from its call to its return. */
@@ -123,7 +124,7 @@ export function LinearizationPoints({ payload }: WidgetProps<LinearizationPayloa
     <div role="group" aria-label="History">
       {payload.histories.map((other) => (
         <button aria-pressed={other === history} onClick={() => open(other)}>
-          {other.title}
+          <Text>{other.title}</Text>
         </button>
       ))}
     </div>
@@ -142,7 +143,9 @@ export function LinearizationPoints({ payload }: WidgetProps<LinearizationPayloa
             </div>
           </>
         ))}
-        <b>One server</b>
+        <b>
+          <Text>One server</Text>
+        </b>
         <div class="cl-server">
           {result?.steps.map(({ slot }, k) => (
             <i data-slot={slot} style={span(points[order[k]], points[order[k + 1]] ?? length)} />
@@ -156,7 +159,7 @@ export function LinearizationPoints({ payload }: WidgetProps<LinearizationPayloa
           return (
             <li class={classes(!step && "empty", step?.isWrong && "wrong")}>
               {step && <ChipList run={history} chips={step.label} />}
-              {step?.isWrong && <span class="vh">, which is wrong</span>}
+              {step?.isWrong && <Text class="vh">, which is wrong</Text>}
             </li>
           );
         })}

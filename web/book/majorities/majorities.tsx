@@ -8,6 +8,7 @@ import { useState } from "preact/hooks";
 import type { Slot } from "#lab/scene/types.ts";
 import { joinWords, pluralize } from "#lab/shared/text.ts";
 import type { WidgetProps } from "#lab/ui/mount.tsx";
+import { Text } from "#lab/ui/text.tsx";
 import { Puzzle } from "../games/puzzle.tsx";
 
 interface Cluster {
@@ -111,8 +112,10 @@ export function Majorities({ payload }: WidgetProps<MajoritiesPayload>) {
     const [, slot] = outside;
     return (
       <div class="cl-score" data-slot={slot}>
-        <b>{`${groups[i].length} ${side.score}`}</b>
-        {groups[i].length < majority ? `(needs ${majority})` : "(a majority)"}
+        <b>
+          <Text>{`${groups[i].length} ${side.score}`}</Text>
+        </b>
+        <Text>{groups[i].length < majority ? `(needs ${majority})` : "(a majority)"}</Text>
       </div>
     );
   });
@@ -127,14 +130,14 @@ export function Majorities({ payload }: WidgetProps<MajoritiesPayload>) {
           aria-pressed={isMember}
           onClick={() => toggle(i, name)}
         >
-          <span>{word}</span>
+          <Text>{word}</Text>
         </button>
       );
     }),
   );
   const sizes = (
     <div role="group" aria-label="Cluster size">
-      <span>Nodes</span>
+      <Text>Nodes</Text>
       {clusters.map((other) => (
         <button
           aria-label={`${other.names.length} nodes`}

@@ -1,6 +1,7 @@
 /* The buttons that predictions and the quiz share. */
 
 import { Icon, SignIcon } from "#lab/ui/icons.tsx";
+import { Text } from "#lab/ui/text.tsx";
 import type { Choice } from "./payload.ts";
 
 export const getFeedback = (correct: boolean) =>
@@ -11,7 +12,7 @@ export const Mark = ({ correct }: { correct: boolean }) =>
 
 export const PillButton = (props: { action: string; text: string; onClick(): void }) => (
   <button class="cl-pill-button" data-do={props.action} onClick={props.onClick}>
-    {props.text}
+    <Text>{props.text}</Text>
   </button>
 );
 
@@ -43,9 +44,17 @@ export const Choices = ({ choices, guess, isGraded, expanded, onChoose }: Choice
             onClick={() => onChoose(i)}
           >
             <i>{isGraded && <Mark correct={correct} />}</i>
-            <span>{text}</span>
-            {isGraded && guess === i && <b class="cl-feedback">{getFeedback(correct)}</b>}
-            {isGraded && guess !== i && <b class="vh">{status}</b>}
+            <Text>{text}</Text>
+            {isGraded && guess === i && (
+              <b class="cl-feedback">
+                <Text>{getFeedback(correct)}</Text>
+              </b>
+            )}
+            {isGraded && guess !== i && (
+              <b class="vh">
+                <Text>{status}</Text>
+              </b>
+            )}
           </button>
         </li>
       );

@@ -4,6 +4,7 @@ import { Figure } from "#lab/figure/figure.tsx";
 import type { FigurePayload } from "#lab/figure/payload.ts";
 import { Button } from "#lab/ui/controls.tsx";
 import { useUnpacked } from "#lab/ui/hooks.ts";
+import { Text } from "#lab/ui/text.tsx";
 import type { Grade, PredictPayload } from "./payload.ts";
 
 /** Grade an answer, which is the index of a choice, the ID of a message or a step. */
@@ -30,15 +31,17 @@ export function Feedback({ payload, guess, expanded, onReset }: FeedbackProps) {
   return (
     <>
       <p>
-        {selection && !correct && <b>{selection.answer} </b>}
-        {why}
+        <Text>
+          {selection && !correct && <b>{selection.answer} </b>}
+          {why}
+        </Text>
       </p>
       {refuted?.wrong && (
         <Refutation key={expanded} payload={payload} name={refuted.wrong} text={refuted.why} />
       )}
       <div class="cl-tools">
         {choices && !refuted?.wrong && (
-          <span class="cl-note">Click a wrong answer to see a run that refutes it.</span>
+          <Text class="cl-note">Click a wrong answer to see a run that refutes it.</Text>
         )}
         <Button icon="reset" text="Ask me again" class="cl-start-over" onClick={onReset} />
       </div>
@@ -52,9 +55,11 @@ function Refutation(props: { payload: PredictPayload; name: string; text?: strin
   return (
     <div class="cl-refutation">
       <p>
-        <b>Misconception: </b>
-        <q>{payload.beliefs[name]}</q>
-        {text && ` ${text}`}
+        <Text>
+          <b>Misconception: </b>
+          <q>{payload.beliefs[name]}</q>
+          {text && ` ${text}`}
+        </Text>
       </p>
       <div class="cl-stage">{figure && <Figure payload={figure} />}</div>
     </div>

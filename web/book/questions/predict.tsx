@@ -4,7 +4,9 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { markAnswered } from "#lab/figure/answer.ts";
 import { NO_SCROLL, useAfterRender } from "#lab/ui/hooks.ts";
 import { Icon } from "#lab/ui/icons.tsx";
+import { Announcement } from "#lab/ui/live_region.tsx";
 import type { WidgetProps } from "#lab/ui/mount.tsx";
+import { Text } from "#lab/ui/text.tsx";
 import { openAnswerStore } from "./answers.ts";
 import { Choices, getFeedback } from "./choices.tsx";
 import { Feedback, grade } from "./feedback.tsx";
@@ -56,10 +58,12 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
     <section ref={box} class="cl-question" aria-label="Predict">
       <p class="cl-name">
         <Icon name="question" />
-        Predict
+        <Text>Predict</Text>
       </p>
       {prompt.split("\n\n").map((text) => (
-        <p class="cl-prompt">{text}</p>
+        <p class="cl-prompt">
+          <Text>{text}</Text>
+        </p>
       ))}
       {selection && <SelectionField {...{ payload, selection, guess }} onAnswer={submit} />}
       {choices && (
@@ -70,9 +74,7 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
       <div ref={result} class="cl-result" tabIndex={-1} hidden={!isAnswered}>
         {isAnswered && <Feedback {...{ payload, guess, expanded }} onReset={reset} />}
       </div>
-      <span class="vh" role="status">
-        {isAnswered && getFeedback(grade(payload, guess).correct)}
-      </span>
+      <Announcement>{isAnswered && getFeedback(grade(payload, guess).correct)}</Announcement>
     </section>
   );
 }

@@ -4,6 +4,8 @@ import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { NO_SCROLL } from "#lab/ui/hooks.ts";
 import { Icon } from "#lab/ui/icons.tsx";
+import { Announcement } from "#lab/ui/live_region.tsx";
+import { Text } from "#lab/ui/text.tsx";
 import { Choices, type ChoicesProps, PillButton } from "./choices.tsx";
 import type { QuizQuestion } from "./payload.ts";
 
@@ -27,9 +29,7 @@ export function Series({ title, screen, announcement, children }: SeriesProps) {
       <div ref={body} tabIndex={-1}>
         {children}
       </div>
-      <span class="vh" role="status">
-        {announcement}
-      </span>
+      <Announcement>{announcement}</Announcement>
     </section>
   );
 }
@@ -37,8 +37,10 @@ export function Series({ title, screen, announcement, children }: SeriesProps) {
 export const Intro = (props: { title: string; text: string; label: string; onAsk(): void }) => (
   <div class="cl-begin">
     <p>
-      <b>{props.title}: </b>
-      {props.text}
+      <Text>
+        <b>{props.title}: </b>
+        {props.text}
+      </Text>
     </p>
     <PillButton action="ask" text={props.label} onClick={props.onAsk} />
   </div>
@@ -49,9 +51,11 @@ export const Prompt = (props: ChoicesProps & { questions: QuizQuestion[]; index:
   <>
     <p class="cl-name">
       <Icon name="question" />
-      {`${props.index + 1} of ${props.questions.length}`}
+      <Text>{`${props.index + 1} of ${props.questions.length}`}</Text>
     </p>
-    <p class="cl-prompt">{props.questions[props.index].prompt}</p>
+    <p class="cl-prompt">
+      <Text>{props.questions[props.index].prompt}</Text>
+    </p>
     <div class="cl-field">
       <Choices {...props} />
     </div>

@@ -4,6 +4,7 @@ import { useState } from "preact/hooks";
 import { SourcePane } from "#lab/panels/code.tsx";
 import type { Run } from "#lab/scene/run.ts";
 import { Button, Select } from "#lab/ui/controls.tsx";
+import { Text } from "#lab/ui/text.tsx";
 import type { LiveRun } from "./live_run.ts";
 import type { Stop } from "./types.ts";
 
@@ -62,7 +63,9 @@ export function Code({ live }: { live: LiveRun }) {
         />
         <Button icon="back" label="Previous step" {...leadTo(previous)} />
         <Button icon="fwd" label="Next step" {...leadTo(next)} />
-        <p>{!marked && run.steps[shown - 1]?.text}</p>
+        <p>
+          <Text>{!marked && run.steps[shown - 1]?.text}</Text>
+        </p>
       </div>
       <SourcePane run={marked ?? run} k={marked ? 1 : shown} label="Your code" />
     </div>

@@ -2,6 +2,8 @@
 
 import { chipsText } from "#lab/scene/chips.ts";
 import type { Field, Message } from "#lab/scene/types.ts";
+import { Button } from "#lab/ui/controls.tsx";
+import { Text } from "#lab/ui/text.tsx";
 import type { LiveRun } from "./live_run.ts";
 import type { Action } from "./types.ts";
 
@@ -34,26 +36,27 @@ export function ServerMenu({ live, node, onAction }: MenuProps & { node: number 
   return (
     <>
       <b>
-        {run.names[node]}: {status}
+        <Text>
+          {run.names[node]}: {status}
+        </Text>
       </b>
       <div class="cl-actions">
-        <button onClick={act(isDown ? "restart" : "crash")}>{isDown ? "Restart" : "Crash"}</button>
-        <button onClick={act(isIsolated ? "reconnect" : "isolate")}>
-          {isIsolated ? "Reconnect" : "Cut off"}
-        </button>
-        <button disabled={isDown} onClick={act("timeout")}>
-          Time out now
-        </button>
-        <button disabled={isDown} onClick={act("command")}>
-          Send it a command
-        </button>
+        <Button text={isDown ? "Restart" : "Crash"} onClick={act(isDown ? "restart" : "crash")} />
+        <Button
+          text={isIsolated ? "Reconnect" : "Cut off"}
+          onClick={act(isIsolated ? "reconnect" : "isolate")}
+        />
+        <Button text="Time out now" disabled={isDown} onClick={act("timeout")} />
+        <Button text="Send it a command" disabled={isDown} onClick={act("command")} />
       </div>
       <div class="cl-links">
-        Block messages to
+        <Text>Block messages to</Text>
         {run.names.map((name, to) => to !== node && renderLink(name, to))}
       </div>
       <details>
-        <summary>Fields</summary>
+        <summary>
+          <Text>Fields</Text>
+        </summary>
         <Fields fields={fields} />
       </details>
     </>
@@ -70,7 +73,7 @@ export function MessageMenu({ live, message, onAction }: MenuProps & { message: 
         {label} {link}
       </b>
       <button onClick={() => onAction({ kind: "drop", node: from, to })}>
-        Drop what's in flight {link}
+        <Text>Drop what's in flight {link}</Text>
       </button>
       <Fields fields={fields} />
     </>

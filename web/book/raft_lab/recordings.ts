@@ -11,7 +11,8 @@ import type { Action, Excerpt, RaftLabPayload, Spec } from "./types.ts";
 // Those of a spec and its parts. Listing them gives their JSON one order.
 const KEYS = "rule servers randomized seed own code actions time kind node to".split(" ");
 
-export const isSameSpec = (a: Spec, b: Spec) => JSON.stringify(a, KEYS) === JSON.stringify(b, KEYS);
+export const formatSpec = (spec: Spec) => JSON.stringify(spec, KEYS);
+export const isSameSpec = (a: Spec, b: Spec) => formatSpec(a) === formatSpec(b);
 
 export class Recordings {
   readonly #payload: RaftLabPayload;

@@ -10,8 +10,10 @@ import { Figure } from "../figure/figure.tsx";
 import type { FigurePayload } from "../figure/payload.ts";
 import type { CodeRow, Scene } from "../scene/types.ts";
 import { useAfterRender } from "../ui/hooks.ts";
+import { Announcement } from "../ui/live_region.tsx";
 import type { Address, Handle, WidgetProps } from "../ui/mount.tsx";
 import { ServicesContext, useServices } from "../ui/services.ts";
+import { Text } from "../ui/text.tsx";
 
 interface Slider {
   label: string;
@@ -75,7 +77,7 @@ export function Experiment(props: WidgetProps<ExperimentPayload, Pick<Handle, "o
       <div class="cl-sliders">
         {sliders.map(({ label, options }, i) => (
           <label>
-            <span>{label}</span>
+            <Text>{label}</Text>
             <input
               type="range"
               max={options.length - 1}
@@ -137,15 +139,23 @@ function restoreCode(figure: FigurePayload, listings: CodeRow[][]): FigurePayloa
 const Plot = ({ measurements, plot }: Measurements) => (
   <>
     {plot && <img src={`data:image/svg+xml,${encodeURIComponent(plot.svg)}`} alt={plot.alt} />}
-    <div class="cl-readout" role="status">
-      <dl>
+    <div class="cl-readout">
+      <dl aria-hidden>
         {measurements.map(([label, text]) => (
           <div>
-            <dt>{label}</dt>
-            <dd>{text}</dd>
+            <dt>
+              <Text>{label}</Text>
+            </dt>
+            <dd>
+              <Text>{text}</Text>
+            </dd>
           </div>
         ))}
       </dl>
     </div>
+    {/* In the list, only the numbers change, and they would be spoken without their labels. */}
+    <Announcement>
+      {measurements.map(([label, text]) => `${label}: ${text}.`).join(" ")}
+    </Announcement>
   </>
 );

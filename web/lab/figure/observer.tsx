@@ -7,6 +7,8 @@ import type { Run } from "../scene/run.ts";
 import type { Chip, Step } from "../scene/types.ts";
 import { Chips } from "../ui/chips.tsx";
 import { Icon } from "../ui/icons.tsx";
+import { LiveRegion } from "../ui/live_region.tsx";
+import { Text } from "../ui/text.tsx";
 import type { FigureModel } from "./model.ts";
 import { getFirstScene } from "./payload.ts";
 
@@ -65,7 +67,9 @@ export function Observed({ model, side }: { model: FigureModel; side: number }) 
       <div class="cl-observed" role="group" aria-label={`What ${name} sees`} tabindex={0}>
         <div>
           <p>
-            <b>What {name} sees</b>
+            <b>
+              <Text>What {name} sees</Text>
+            </b>
             <i aria-hidden="true">{name}</i>
           </p>
           <ol>
@@ -111,9 +115,11 @@ function Likeness({ model }: { model: FigureModel }) {
   if (!Number.isInteger(model.player.position.value)) return null;
   const [left, right] = [0, 1].map((side) => JSON.stringify(getKnowledge(model, side)));
   return (
-    <b class="cl-likeness" role="status">
-      {getName(model)} {left === right ? "can’t" : "can"} tell them apart
-    </b>
+    <LiveRegion as="b" class="cl-likeness" role="status" isMuted={model.player.playing.value}>
+      <Text>
+        {getName(model)} {left === right ? "can’t" : "can"} tell them apart
+      </Text>
+    </LiveRegion>
   );
 }
 
@@ -128,11 +134,11 @@ export function ObserverButton({ model }: { model: FigureModel }) {
       onClick={() => (isObserving.value = !isObserving.value)}
     >
       <Icon name="eye" />
-      <span>
-        <span>What </span>
+      <Text>
+        <span class="cl-optional">What </span>
         {getName(model)}
-        <span> sees</span>
-      </span>
+        <span class="cl-optional"> sees</span>
+      </Text>
     </button>
   );
 }

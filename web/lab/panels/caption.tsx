@@ -3,6 +3,8 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { clip } from "../shared/text.ts";
+import { LiveRegion } from "../ui/live_region.tsx";
+import { Text } from "../ui/text.tsx";
 
 /**
  * How many of the longest texts to lay out invisibly, to reserve the caption's height. One isn't
@@ -34,13 +36,15 @@ export function Caption({ text, texts, isPlaying, children }: Props) {
   }, [text]);
   return (
     <div class="cl-narration cl-stack">
-      <div ref={ref} aria-live={isPlaying ? "off" : "polite"}>
-        <span>{clip(text)}</span>
+      <LiveRegion ref={ref} isMuted={isPlaying}>
+        <Text>{clip(text)}</Text>
         {children}
-      </div>
+      </LiveRegion>
       {/* These are invisible, and stacked under the text. */}
       {longest.map((text) => (
-        <div>{clip(text)}</div>
+        <div>
+          <Text>{clip(text)}</Text>
+        </div>
       ))}
     </div>
   );

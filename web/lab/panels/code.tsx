@@ -12,6 +12,7 @@ import { classes } from "../shared/values.ts";
 import { Chips } from "../ui/chips.tsx";
 import { highlight } from "../ui/highlight.tsx";
 import { useSize } from "../ui/hooks.ts";
+import { Text } from "../ui/text.tsx";
 
 const STRIP_LINES = 3;
 const BOUNDARY = /^\s*(def |class |match |@|#|$)/; // The strip doesn't extend across these lines.
@@ -188,7 +189,11 @@ export function CodeStrip({ run, k, line = "" }: { run: Run; k: number; line?: s
       {rows.map((row) => (
         <Line run={run} row={row} note={notes.get(row)} margin={margin} />
       ))}
-      {!rows.length && REMARKS[step?.kind] && <p>{REMARKS[step.kind]}</p>}
+      {!rows.length && REMARKS[step?.kind] && (
+        <p>
+          <Text>{REMARKS[step.kind]}</Text>
+        </p>
+      )}
     </div>
   );
 }

@@ -4,6 +4,7 @@ import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import type { Run } from "../scene/run.ts";
 import { classes, createId } from "../shared/values.ts";
 import { NodeIcon } from "../ui/icons.tsx";
+import { Text } from "../ui/text.tsx";
 import { MARK_SHAPES } from "../views/glyphs.ts";
 import type { Target } from "../views/view.ts";
 import { toTarget } from "./picture.tsx";
@@ -31,12 +32,12 @@ function Row({ run, k, id, when }: RowProps) {
       data-m={msg}
     >
       <span class="n">{k}</span>
-      <span class="tx">{text}</span>
+      <Text class="tx">{text}</Text>
       <span class="ef">
         {MARK_SHAPES[mark] && (
           <NodeIcon shape={MARK_SHAPES[mark]} slot={run.slot(run.states[k][node]?.value)} />
         )}
-        {by === "reader" ? `you: ${effect || kind}` : effect}
+        <Text>{by === "reader" ? `you: ${effect || kind}` : effect}</Text>
       </span>
     </div>
   );

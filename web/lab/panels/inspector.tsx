@@ -14,6 +14,7 @@ import { NodeIcon, Swatch } from "../ui/icons.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Popup } from "../ui/popup.tsx";
 import type { Tasks } from "../ui/tasks.ts";
+import { Text } from "../ui/text.tsx";
 import type { Target } from "../views/view.ts";
 
 interface Row {
@@ -200,7 +201,7 @@ function Actions({ run, k, target, tasks, actions, onMove }: Props & { actions: 
               aria-expanded={opensForm ? isProposing : undefined}
               onClick={act}
             >
-              {label}
+              <Text>{label}</Text>
             </button>
           );
         })}
@@ -233,7 +234,9 @@ function ProposalForm({ run, onPropose }: { run: Run; onPropose(value: string): 
         aria-label="Another value"
         autocomplete="off"
       />
-      <button>Propose</button>
+      <button>
+        <Text>Propose</Text>
+      </button>
     </form>
   );
 }

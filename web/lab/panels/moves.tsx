@@ -9,6 +9,7 @@ import type { EventRequest } from "../scene/types.ts";
 import { useKeptFocus } from "../ui/hooks.ts";
 import { Icon, NodeIcon, Swatch } from "../ui/icons.tsx";
 import type { Tasks } from "../ui/tasks.ts";
+import { Text } from "../ui/text.tsx";
 import type { Target } from "../views/view.ts";
 import { toTarget } from "./picture.tsx";
 
@@ -76,8 +77,8 @@ function describeBudget(run: Run, k: number, kind: string) {
 /** A line that explains why some events are missing. */
 const Remark = ({ text, reason }: { text: string; reason?: string }) => (
   <li class="ev exhausted">
-    <span class="tx">{text}</span>
-    <span class="ef">{reason}</span>
+    <Text class="tx">{text}</Text>
+    <Text class="ef">{reason}</Text>
   </li>
 );
 
@@ -96,8 +97,8 @@ function Group({ group, title, ...props }: Props & { group: string; title: strin
         onClick={() => setOpen(!isOpen)}
       >
         <Icon name="right" />
-        <span class="tx">{title}</span>
-        <span class="ef num">{budget ? `${count}, ${budget}` : count}</span>
+        <Text class="tx">{title}</Text>
+        <Text class="ef num">{budget ? `${count}, ${budget}` : count}</Text>
       </button>
       {isOpen && <ul aria-label={title}>{renderButtons(props, group)}</ul>}
     </li>
@@ -121,7 +122,7 @@ function renderButtons({ run, events, tasks, onMove, annotate }: Props, group?: 
           onClick={() => onMove(move)}
         >
           {glyph}
-          <span class="tx">{label}</span>
+          <Text class="tx">{label}</Text>
           {annotate?.(move)}
         </button>
       </li>

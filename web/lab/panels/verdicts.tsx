@@ -5,6 +5,7 @@ import type { PropertyStatus } from "../scene/types.ts";
 import { splitCamelCase } from "../shared/text.ts";
 import { classes, isPresent } from "../shared/values.ts";
 import { Icon, SignIcon, Swatch } from "../ui/icons.tsx";
+import { Text } from "../ui/text.tsx";
 
 /**
  * Return what is known about a property after step k, in the words of its chip. `violated` and
@@ -33,8 +34,10 @@ export function PropertyChip({ property, status }: { property: PropertyStatus; s
       ) : (
         <Icon name={isOpen ? "dots" : "check"} />
       )}
-      <b>{splitCamelCase(property.name)}</b>
-      <span>{status}</span>
+      <b>
+        <Text>{splitCamelCase(property.name)}</Text>
+      </b>
+      <Text>{status}</Text>
     </span>
   );
 }
@@ -57,21 +60,21 @@ function listDecided(run: Run, k: number) {
 
 /** Return the parts of a sentence about the values that are decided, and those that still can be. */
 function describeOutcomes(run: Run, possible: string[], decided: string[]) {
-  if (decided.length > 1) return ["Ends in", renderValues(run, decided, "and")];
-  if (!possible.length) return ["Can still end in", <Stuck />];
+  if (decided.length > 1) return [<Text>Ends in</Text>, renderValues(run, decided, "and")];
+  if (!possible.length) return [<Text>Can still end in</Text>, <Stuck />];
   if (!decided.length) {
-    const only = possible.length === 1 && <span>only</span>;
-    return ["Can still end in", only, renderValues(run, possible, "or")];
+    const only = possible.length === 1 && <Text>only</Text>;
+    return [<Text>Can still end in</Text>, only, renderValues(run, possible, "or")];
   }
   const others = possible.filter((value) => !decided.includes(value));
-  const ending = others.length > 0 && [<span>and possibly</span>, renderValues(run, others, "or")];
-  return ["Ends in", renderValues(run, decided, "and"), ending];
+  const ending = others.length > 0 && [<Text>and possibly</Text>, renderValues(run, others, "or")];
+  return [<Text>Ends in</Text>, renderValues(run, decided, "and"), ending];
 }
 
 function renderValues(run: Run, values: string[], conjunction: string) {
   return values.map((value, i) => (
     <>
-      {i > 0 && i === values.length - 1 && <span>{conjunction}</span>}
+      {i > 0 && i === values.length - 1 && <Text>{conjunction}</Text>}
       <span>
         <Swatch slot={run.slot(value)} />
         <b>{value}</b>
@@ -83,6 +86,8 @@ function renderValues(run: Run, values: string[], conjunction: string) {
 const Stuck = () => (
   <span>
     <SignIcon sign="none" />
-    <b>nothing: stuck</b>
+    <b>
+      <Text>nothing: stuck</Text>
+    </b>
   </span>
 );

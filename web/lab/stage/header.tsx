@@ -11,6 +11,7 @@ import { Button, Select } from "../ui/controls.tsx";
 import { useKeptFocus } from "../ui/hooks.ts";
 import { Icon, SignIcon } from "../ui/icons.tsx";
 import type { Address } from "../ui/mount.tsx";
+import { Text } from "../ui/text.tsx";
 import type { ExplorerProps } from "./explorer.ts";
 
 const MAX_CHIPS = 3; // If more properties hold, they share a chip.
@@ -28,7 +29,7 @@ export function Header({ explorer, address }: ExplorerProps & { address?: Addres
     <div ref={ref} class="cl-box-head">
       <div class="cl-head">
         {sessions.length < 2 ? (
-          <span class="cl-title">{session.entry.title}</span>
+          <Text class="cl-title">{session.entry.title}</Text>
         ) : (
           <Select
             class="cl-title"
@@ -63,7 +64,11 @@ export function Header({ explorer, address }: ExplorerProps & { address?: Addres
           )}
         </div>
       </div>
-      {about && <p class="cl-about">{about}</p>}
+      {about && (
+        <p class="cl-about">
+          <Text>{about}</Text>
+        </p>
+      )}
     </div>
   );
 }
@@ -116,8 +121,10 @@ export function Properties({ explorer }: ExplorerProps) {
       {isFolded && (
         <button class="cl-chip" title="Show all properties" onClick={() => setExpanded(true)}>
           <Icon name="check" />
-          <b>{holding.length} properties</b>{" "}
-          <span>{holding.includes("holds so far") ? "hold so far" : "hold"}</span>
+          <b>
+            <Text>{holding.length} properties</Text>
+          </b>{" "}
+          <Text>{holding.includes("holds so far") ? "hold so far" : "hold"}</Text>
         </button>
       )}
     </div>
@@ -135,7 +142,10 @@ function ViolationChip({ explorer, property }: ExplorerProps & { property: Prope
       onClick={() => explorer.player.goTo(violated!)}
     >
       <SignIcon sign={sign} />
-      <b>{splitCamelCase(name)}</b> <span>violated at event {violated}</span>
+      <b>
+        <Text>{splitCamelCase(name)}</Text>
+      </b>{" "}
+      <Text>violated at event {violated}</Text>
     </button>
   );
 }

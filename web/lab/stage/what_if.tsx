@@ -12,6 +12,7 @@ import { useKeptFocus } from "../ui/hooks.ts";
 import { ProgressBar } from "../ui/notice.tsx";
 import { useServices } from "../ui/services.ts";
 import type { Status } from "../ui/tasks.ts";
+import { Text } from "../ui/text.tsx";
 import type { Explorer, ExplorerProps } from "./explorer.ts";
 
 /**
@@ -84,19 +85,21 @@ export function WhatIf({ explorer }: ExplorerProps) {
   }
   /** Say which branch already makes a move, if any does. */
   function nameBranch(move: EventRequest) {
-    if (matchesMove(run.steps[k], move)) return <span class="ef">this branch</span>;
+    if (matchesMove(run.steps[k], move)) return <Text class="ef">this branch</Text>;
     const branch = findBranch(branches.value, location.value.branch, move, k);
-    return branch < 0 ? null : <span class="ef">{`branch ${branch + 1}`}</span>;
+    return branch < 0 ? null : <Text class="ef">{`branch ${branch + 1}`}</Text>;
   }
 
   return (
     <div class="cl-what-if">
       <div ref={ref} class="cl-next" tabindex={-1}>
-        <p>{getPrompt()}</p>
+        <p>
+          <Text>{getPrompt()}</Text>
+        </p>
         {loading && (
           <div class="cl-note">
             <ProgressBar fraction={loading.fraction} />
-            <span>{loading.text}</span>
+            <Text>{loading.text}</Text>
           </div>
         )}
         {events && (

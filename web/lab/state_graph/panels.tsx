@@ -1,6 +1,7 @@
 /* The text around a state graph: its legend and the description of a point. */
 
 import { useKeptFocus } from "../ui/hooks.ts";
+import { Text } from "../ui/text.tsx";
 import { getDotKind, Sample } from "./dots.tsx";
 import { describeOutlook, describePoint, formatNumber, type Graph } from "./graph.ts";
 import type { ModelProps } from "./model.ts";
@@ -10,14 +11,14 @@ export const Legend = ({ graph }: { graph: Graph }) => (
     {graph.kinds.map((kind) => (
       <li>
         <Sample graph={graph} kind={kind} />
-        {kind.label}
+        <Text>{kind.label}</Text>
         <b class="num">{formatNumber(kind.count)}</b>
       </li>
     ))}
     {graph.pivots.size > 0 && (
       <li>
         <Sample graph={graph} kind={null} />
-        one step from either outcome
+        <Text>one step from either outcome</Text>
         <b class="num">{formatNumber(graph.pivots.size)}</b>
       </li>
     )}
@@ -32,13 +33,15 @@ export function Readout({ model }: ModelProps) {
   const outgoing = graph.edges[model.selected.value];
   return (
     <div ref={element} class="readout" tabIndex={-1}>
-      <p class="where">{describePoint(graph, target)}</p>
+      <p class="where">
+        <Text>{describePoint(graph, target)}</Text>
+      </p>
       <p class="outlook">
         <Sample graph={graph} kind={getDotKind(graph, target)} />
-        {describeOutlook(graph, target)}
+        <Text>{describeOutlook(graph, target)}</Text>
       </p>
       <div class="next">
-        {outgoing.length ? "Next:" : "Nothing more can happen."}
+        <Text>{outgoing.length ? "Next:" : "Nothing more can happen."}</Text>
         {outgoing.map(({ to, label }, i) => (
           <button
             data-to={to}
@@ -47,8 +50,8 @@ export function Readout({ model }: ModelProps) {
             onClick={() => model.select(to)}
           >
             <Sample graph={graph} kind={getDotKind(graph, to)} />
-            {label}
-            <span class="vh">: {graph.kindOf(to).label}</span>
+            <Text>{label}</Text>
+            <Text class="vh">: {graph.kindOf(to).label}</Text>
           </button>
         ))}
       </div>

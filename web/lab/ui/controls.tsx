@@ -2,6 +2,7 @@
 
 import type { ButtonHTMLAttributes, SelectHTMLAttributes } from "preact";
 import { Icon } from "./icons.tsx";
+import { Text, TextOption } from "./text.tsx";
 
 type ButtonProps = ButtonHTMLAttributes<HTMLButtonElement> & {
   icon?: string;
@@ -15,7 +16,7 @@ type ButtonProps = ButtonHTMLAttributes<HTMLButtonElement> & {
 export const Button = ({ icon, text, label, isBusy, ...attributes }: ButtonProps) => (
   <button aria-label={label} title={label} aria-busy={isBusy || undefined} {...attributes}>
     {icon && <Icon name={icon} />}
-    {text && <span>{text}</span>}
+    <Text>{text}</Text>
   </button>
 );
 
@@ -37,7 +38,7 @@ export function Select<T>(props: SelectProps<T>) {
       {...(attributes as object)}
     >
       {choices.map((choice, i) => (
-        <option value={i}>{format(choice, i)}</option>
+        <TextOption value={i} text={format(choice, i)} />
       ))}
     </select>
   );

@@ -9,6 +9,7 @@
 import { type ComponentChildren, type ComponentType, createRef, type Ref, render } from "preact";
 import { useErrorBoundary } from "preact/hooks";
 import type { Run } from "../scene/run.ts";
+import { UsedContext, watchUse } from "./live_region.tsx";
 import { stopWidgetKey } from "./notebooks.ts";
 import { type Services, ServicesContext } from "./services.ts";
 
@@ -53,13 +54,17 @@ export const createMount =
     const Widget = widgets[kind];
     const fallback = [...element.childNodes];
     const handle = createRef<Handle>();
+    const listeners = new AbortController();
+    const isUsed = watchUse(element, listeners.signal);
     let isMounted = true;
 
     function destroy() {
       if (!isMounted) return;
       isMounted = false;
       render(null, element);
+      listeners.abort();
       element.classList.remove("cl-stage");
+      element.removeAttribute("translate");
       element.replaceChildren(...fallback);
     }
     function fail(error: unknown) {
@@ -69,13 +74,16 @@ export const createMount =
 
     // Every kind of widget gets `cl-stage`, not only the stage. The shared styles are scoped to it.
     element.classList.add("cl-stage", `cl-${kind}`);
+    element.translate = false; // See text.tsx.
     element.addEventListener("keydown", stopWidgetKey);
     element.replaceChildren();
     render(
       <ServicesContext.Provider value={services}>
-        <Boundary onError={fail}>
-          <Widget payload={payload} address={address} handle={handle} onStep={onStep} />
-        </Boundary>
+        <UsedContext.Provider value={isUsed}>
+          <Boundary onError={fail}>
+            <Widget payload={payload} address={address} handle={handle} onStep={onStep} />
+          </Boundary>
+        </UsedContext.Provider>
       </ServicesContext.Provider>,
       element,
     );

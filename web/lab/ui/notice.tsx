@@ -2,7 +2,9 @@
 
 import { Button } from "./controls.tsx";
 import { useKeptFocus } from "./hooks.ts";
+import { LiveRegion } from "./live_region.tsx";
 import type { Tasks } from "./tasks.ts";
+import { Text } from "./text.tsx";
 
 /** A bar that is filled to a fraction from 0 to 1. Without one, it only shows activity. */
 export function ProgressBar({ fraction }: { fraction?: number }) {
@@ -23,21 +25,27 @@ interface NoticeProps {
   tasks: Tasks;
   canCancel?: boolean;
   retryLabel?: string;
+  isMuted?: boolean;
 }
 
 /** The progress of a widget's tasks, or the reason why one failed. */
-export function Notice({ tasks, canCancel = true, retryLabel = "Try again" }: NoticeProps) {
+export function Notice({
+  tasks,
+  canCancel = true,
+  retryLabel = "Try again",
+  isMuted,
+}: NoticeProps) {
   const ref = useKeptFocus();
   const status = tasks.status.value;
   return (
-    <div ref={ref} class="cl-note" role="status">
+    <LiveRegion ref={ref} class="cl-note" role="status" isMuted={isMuted}>
       {status?.isBusy && <ProgressBar fraction={status.fraction} />}
-      {status && <span>{status.text}</span>}
-      {status?.isBusy && canCancel && <button onClick={() => tasks.cancel()}>Cancel</button>}
-      {status?.retry && <button onClick={status.retry}>{retryLabel}</button>}
+      {status && <Text>{status.text}</Text>}
+      {status?.isBusy && canCancel && <Button text="Cancel" onClick={() => tasks.cancel()} />}
+      {status?.retry && <Button text={retryLabel} onClick={status.retry} />}
       {status?.isError && (
         <Button icon="close" class="cl-dismiss" label="Dismiss" onClick={() => tasks.dismiss()} />
       )}
-    </div>
+    </LiveRegion>
   );
 }

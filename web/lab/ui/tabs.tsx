@@ -3,6 +3,7 @@
 import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { createId } from "../shared/values.ts";
+import { Text } from "./text.tsx";
 
 const DIRECTIONS: Record<string, number> = { ArrowLeft: -1, ArrowRight: 1 };
 
@@ -40,7 +41,7 @@ export function Tabs(props: Props) {
             tabindex={i === index ? 0 : -1}
             onClick={() => choose(label)}
           >
-            {label}
+            <Text>{label}</Text>
           </button>
         ))}
       </div>
