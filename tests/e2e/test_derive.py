@@ -125,7 +125,7 @@ def test_whole_game_fits_the_window_and_needs_no_python(site, new_page, width, h
         screen.get_by_role("link", name=name).click()
         expect(page.get_by_role("heading", name=heading).first).to_be_in_viewport()
         if name == "Now break Raft":
-            expect(page.locator(".cl-brief")).to_contain_text("B is asking for votes")
+            expect(page.locator(".cl-brief")).to_contain_text("Make a second server run")
         page.go_back()
 
 

@@ -11,7 +11,7 @@ from tests.book_package.chapters.raft_specs import read_stored_payload
 from tests.browser import STORAGE_BLOCKED, STORAGE_FULL, load_page
 from tests.e2e.film import record
 from tests.e2e.games import SLOW_PYTHON, busy_python
-from tests.e2e.harness import open_widget
+from tests.e2e.harness import PYTHON, open_widget
 from tests.e2e.raft_lab import A, B, C, E, act, choose, press, read_data, settle, skip
 
 STORAGE_KEY = "consensus-lab raft missions"
@@ -124,6 +124,54 @@ def test_solution_wins_each_time_with_a_kernel(show, lab, mission):
         expect_pause(page, mission["lesson"])
         assert read_data(page, "[data-done]", "mission") == {mission["id"]}
         press(page, "Try again")
+
+
+@every_mission
+@pytest.mark.parametrize("python", ["null", PYTHON], ids=["recorded", "python"])
+def test_hint_can_be_followed_after_a_miss(open_recorded, mission, python):
+    page = open_recorded(request=python)
+    page.get_by_label("Speed").select_option(label="10×")
+    start(page, mission)
+    play(page, LIKELY_MOVES[mission["id"]][-1])
+    expect_pause(page, "No win yet")
+    press(page, "Hint")
+    expect_pause(page, f"Mission restarted. {mission['hint']}")
+    for move in mission["solution"]:
+        play(page, move)
+        expect_pause(page, mission["lesson"] if move is mission["solution"][-1] else "No win yet")
+
+
+@pytest.mark.parametrize("moves", [[], SPLIT_VOTE["solution"]], ids=["no move", "late move"])
+def test_hint_goes_back_once_the_chance_has_passed(open_recorded, moves):
+    page = open_recorded(request=PYTHON)
+    start(page, SPLIT_VOTE)
+    skip(page, 4)
+    play(page, *moves)
+    press(page, "Hint")
+    expect_pause(page, "Mission restarted.")
+
+
+def test_reader_can_play_on_after_a_miss(open_recorded):
+    page = open_recorded(request=PYTHON)
+    start(page, LOST)
+    act(page, A, "Time out now")
+    expect_pause(page, "No win yet")
+    press(page, "Play")
+    expect(page.locator(".cl-notes")).to_contain_text("commits x=3")
+
+
+def test_hint_keeps_a_good_first_move_and_the_lesson_foretells_the_retry(open_recorded):
+    page = open_recorded(request=PYTHON)
+    start(page, OVERWRITTEN)
+    act(page, A, "Send it a command")
+    expect_pause(page, "No win yet")
+    press(page, "Hint")
+    expect(page.locator(".cl-brief p")).to_have_text(OVERWRITTEN["hint"])
+    act(page, A, "Reconnect")
+    expect_pause(page, "A retry can commit its command as a new entry.")
+    expect(page.locator(".cl-notes")).to_contain_text("A overwrites x=3 with x=2 at index 2.")
+    press(page, "Play")
+    expect(page.locator(".cl-notes")).to_contain_text("B commits x=3 at index 3.")
 
 
 def test_second_leader_takes_about_five_seconds_of_playback(open_recorded):
@@ -313,8 +361,9 @@ def test_missions_fit_the_window_while_python_loads(new_page, site, width, heigh
     start(page, SPLIT_VOTE)
     for mission in MISSIONS:
         check_fit(mission["situation"])
+        skip(page, 1)
         press(page, "Hint")
-        check_fit(mission["hint"])
+        check_fit(f"Mission restarted. {mission['hint']}")
         page.locator(f'.node[data-node="{C}"]').press("Enter")
         page.get_by_role("button", name="Crash", exact=True).click()
         check_fit("Waiting to crash C.")
