@@ -41,4 +41,4 @@ class CoordinatedMachine(Node):
     @staticmethod
     def format_field(name, value):
         """Show `state` without the client sessions."""
-        return value[0] if name == "state" else value
+        return value[0] if name == "state" and type(value) is tuple else value

@@ -4,12 +4,22 @@ import { chipsText } from "../scene/chips.ts";
 import type { Run } from "../scene/run.ts";
 import type { Chips, Focus, Message, NodeState } from "../scene/types.ts";
 import { attrs, updateAttributes } from "./svg.ts";
-import type { Frame } from "./view.ts";
+import type { Context, Frame } from "./view.ts";
 
 /** Return the printed value of a field, which is empty if there is no such field. */
 export function getField({ fields }: NodeState | Message, name: string): Chips {
   for (const [field, value] of fields) if (field === name) return value;
   return [];
+}
+
+/** Return whether the servers show their machine's state. logs.py decides, and a figure may decline. */
+export const showsMachineState = ({ run, hidesState }: Context) =>
+  !!run.logs?.showsState && !hidesState;
+
+/** Add a server's `state` to the names of its fields, if it is to be shown. */
+export function addMachineState(context: Context, node: number, names: string[]) {
+  const isShown = showsMachineState(context) && context.run.logs!.servers.includes(node);
+  return isShown && !names.includes("state") ? [...names, "state"] : names;
 }
 
 /** Return every state that a node is ever in. Steps that don't change it share one object. */

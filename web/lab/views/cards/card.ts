@@ -23,6 +23,7 @@ import { attrs, g, svg, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
 import {
   getBadgeWidth,
+  getGutter,
   getIndent,
   getStatus,
   HEADER_HEIGHT,
@@ -145,14 +146,15 @@ export class Card {
     const { width } = this.#size;
     const isErased = this.#isErased(state, name);
     const value = isErased ? [{ word: "erased" }] : getField(state, name);
-    const options = { indent: getIndent(name), alignRight: true };
+    const gutter = getGutter(this.#context, this.#node);
+    const options = { indent: getIndent(name, gutter), alignRight: true };
     const chips = drawChips(this.#context, value, width - 2 * PADDING, options);
     const className = classes("field", rowClass, isErased && "erased");
     return g(
       attrs({ class: className, "data-field": name, transform: translate(0, top) }),
       svg("rect", attrs({ x: 5, width: width - 10, height, rx: 6 })),
-      svg("text.field-name", attrs({ x: PADDING, y: 17 }), name),
-      isOnDisk && g(attrs({ transform: translate(0, 12.5) }), drawDisk()),
+      svg("text.field-name", attrs({ x: PADDING + gutter, y: 17 }), name),
+      isOnDisk && g(attrs({ transform: translate(PADDING + 1, 12.5) }), drawDisk()),
       g(attrs({ transform: translate(PADDING, (LINE_HEIGHT + 1 - CHIP_HEIGHT) / 2) }), chips.el),
     );
   }

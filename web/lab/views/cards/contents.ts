@@ -11,13 +11,14 @@ import type { Chips, NodeState } from "../../scene/types.ts";
 import { clamp } from "../../shared/values.ts";
 import type { Size } from "../boxes.ts";
 import { LINE_HEIGHT, measureChips, wrapChips } from "../chips.ts";
-import { getField, listDistinctStates } from "../nodes.ts";
+import { addMachineState, getField, listDistinctStates } from "../nodes.ts";
 import { NARROW_WIDTH, type Context } from "../view.ts";
 
 export const PADDING = 11;
 export const HEADER_HEIGHT = 38;
 const HEADER_SPACING = 22; // the total, around the badge and the status
 const BOTTOM_PADDING = 5;
+const DISK_GUTTER = 10; // The sign also takes some of the padding.
 const NAME_CHARACTER_WIDTH = 7.6; // of the monospaced font in cards.css
 
 /** The place of a field on its card. */
@@ -25,7 +26,6 @@ export interface Row {
   name: string;
   top: number;
   height: number;
-  /** Whether to mark it as durable, which matters only with a crash or a restart to come. */
   isOnDisk: boolean;
 }
 
@@ -33,8 +33,19 @@ export interface CardSize extends Size {
   rows: Row[];
 }
 
-/** Return the width that a field's name takes. */
-export const getIndent = (name: string) => name.length * NAME_CHARACTER_WIDTH + 6;
+/** Return whether to mark a field as durable, which matters only with a crash or a restart to come. */
+function isOnDisk({ run, isGame }: Context, node: number, name: string) {
+  const mayCrash = run.hasCrashes || !!(isGame && run.budgets?.restart);
+  return mayCrash && run.durable[node].includes(name);
+}
+
+/** Return the width that a card leaves before the names of its fields, for the sign of a disk. */
+export const getGutter = (context: Context, node: number) =>
+  listFields(context, node).some((name) => isOnDisk(context, node, name)) ? DISK_GUTTER : 0;
+
+/** Return the width that a field's name takes, with the gutter before it. */
+export const getIndent = (name: string, gutter: number) =>
+  gutter + name.length * NAME_CHARACTER_WIDTH + 6;
 
 export const getBadgeWidth = ({ run, ruler }: Context, node: number) =>
   clamp(ruler.width(run.names[node], 15, 650) + 14, 26, 92);
@@ -73,8 +84,9 @@ function getTermChips(context: Context, node: number, state: NodeState): Chips {
 }
 
 /** Return the names of the fields that get a row. The role doesn't, since it is in the header. */
-function listFields({ run, fields }: Context, node: number) {
-  const chosen = fields?.[node] ?? run.shown[node];
+function listFields(context: Context, node: number) {
+  const { run, fields } = context;
+  const chosen = addMachineState(context, node, fields?.[node] ?? run.shown[node]);
   const exists = (name: string) => run.nodes[node].fields.some(([field]) => field === name);
   return chosen.filter((name) => name !== "role" && exists(name));
 }
@@ -83,12 +95,13 @@ function listFields({ run, fields }: Context, node: number) {
 export function measureNaturalWidth(context: Context, node: number) {
   const { run, ruler } = context;
   const names = listFields(context, node);
+  const gutter = getGutter(context, node);
   let widest = 0;
   for (const state of listDistinctStates(run, node)) {
     const { status, takenWidth } = layOutHeader(context, node, state);
     widest = Math.max(widest, takenWidth + measureChips(ruler, status) + 2);
     for (const name of names) {
-      const rowWidth = measureChips(ruler, getField(state, name), getIndent(name));
+      const rowWidth = measureChips(ruler, getField(state, name), getIndent(name, gutter));
       widest = Math.max(widest, rowWidth + 2 * PADDING);
     }
   }
@@ -105,23 +118,22 @@ export function measureCard(
   const { run, ruler } = context;
   const width = Math.min(maxWidth, Math.max(minWidth, measureNaturalWidth(context, node)));
   const states = listDistinctStates(run, node);
+  const gutter = getGutter(context, node);
 
   function countHeaderLines(state: NodeState) {
     const { status, takenWidth } = layOutHeader(context, node, state);
     return wrapChips(ruler, status, width - takenWidth).length;
   }
   const countRowLines = (state: NodeState, name: string) =>
-    wrapChips(ruler, getField(state, name), width - 2 * PADDING, getIndent(name)).length;
+    wrapChips(ruler, getField(state, name), width - 2 * PADDING, getIndent(name, gutter)).length;
 
   const headerLines = Math.max(...states.map(countHeaderLines));
   let top = HEADER_HEIGHT + (headerLines - 1) * LINE_HEIGHT;
-  const showsDisk = run.hasCrashes || !!(context.isGame && run.budgets?.restart);
   const rows: Row[] = [];
   for (const name of listFields(context, node)) {
     const lines = Math.max(...states.map((state) => countRowLines(state, name)));
     const height = lines * LINE_HEIGHT + 1;
-    const isOnDisk = showsDisk && run.durable[node].includes(name);
-    rows.push({ name, top, height, isOnDisk });
+    rows.push({ name, top, height, isOnDisk: isOnDisk(context, node, name) });
     top += height + 1;
   }
   return { width, height: rows.length ? top + BOTTOM_PADDING : top, rows };

@@ -5,6 +5,9 @@
  * From left to right, a row has the node's card, its log, and a margin in which messages arc from
  * row to row. If the margin is too narrow for the messages' pills, they are listed in a "dock"
  * under the table. All lengths are in pixels.
+ *
+ * If the servers show their machine's state, the picture is about a service, and its commands come
+ * first: the entries are as tall as the cards, and a client's card spans the table.
  */
 
 import { clamp } from "../../shared/values.ts";
@@ -13,6 +16,7 @@ import { Card, CORNER_RADIUS } from "../cards/card.ts";
 import { measureCard, measureNaturalWidth } from "../cards/contents.ts";
 import { shiftCurve, type Curve } from "../curves.ts";
 import type { Board } from "../network/board.ts";
+import { showsMachineState } from "../nodes.ts";
 import { g } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { drawKey } from "./key.ts";
@@ -29,6 +33,8 @@ const MAX_CARD_SHARE = 0.47; // of the picture's width
 const MARGIN_WIDTH = { forArcs: 26, forPills: 190 }; // the least
 const MAX_ARC_REACH = 170;
 const ENTRY_HEIGHT = 38;
+/** For a service. An entry has room for its term and three lines, and for a short word on each. */
+const SERVICE = { entryHeight: 69, minPitch: 38, maxCardShare: 0.35 };
 /**
  * The width of a column, including the gap to the next. `fitColumns` uses each of these:
  *
@@ -45,24 +51,31 @@ const BUILT_IN_FIELDS = ["log", "accepted", "current_term", "commit_index"];
 export function createLogs(context: Context): Board {
   const { run, width } = context;
   const fields = listCardFields(context);
-  const { cardContext, edge, cardWidth, left, columns, pitch, isDocked } = divideWidth({
+  const isService = showsMachineState(context);
+  const divide = isService ? divideServiceWidth : divideWidth;
+  const { cardContext, edge, cardWidth, left, columns, pitch, isDocked } = divide({
     ...context,
     fields,
   });
   const right = left + columns * pitch;
-  const sizes = run.names.map((_, node) => measureCard(cardContext, node, cardWidth, cardWidth));
+  const sizes = run.names.map((_, node) => {
+    const spansTable = isService && !run.logs!.servers.includes(node);
+    const fixedWidth = spansTable ? right - edge - 2 : cardWidth;
+    return measureCard(cardContext, node, fixedWidth, fixedWidth);
+  });
   const { top, gap, dockHeight, hasKey } = divideHeight(context, sizes, isDocked);
 
   let bottom = top - gap;
   const boxes = [];
   for (const size of sizes) {
     bottom += gap + size.height;
-    boxes.push({ ...size, x: edge + cardWidth / 2, y: bottom - size.height / 2 });
+    boxes.push({ ...size, x: edge + size.width / 2, y: bottom - size.height / 2 });
   }
   const cards = boxes.map((box, node) => new Card(cardContext, node, box));
-  const rowYs = boxes.map(({ y, height }) => y - height / 2 + ENTRY_HEIGHT / 2);
+  const entryHeight = isService ? SERVICE.entryHeight : ENTRY_HEIGHT;
+  const rowYs = boxes.map(({ y, height }) => y - height / 2 + Math.min(entryHeight, height) / 2);
   const getRowY = (node: number) => rowYs[node];
-  const table = createTable(context, { left, top, columns, pitch, height: ENTRY_HEIGHT, getRowY });
+  const table = createTable(context, { left, top, columns, pitch, height: entryHeight, getRowY });
   const entries = g();
 
   return {
@@ -118,15 +131,26 @@ function divideWidth(context: Context) {
   return withStatus;
 }
 
+/** Like `divideWidth`, but a large state wraps, and a long log shows only its latest entries. */
+function divideServiceWidth(context: Context) {
+  const { run, width } = context;
+  const edge = width < WIDE_WIDTH ? 6 : 16;
+  const widest = Math.max(...run.logs!.servers.map((node) => measureNaturalWidth(context, node)));
+  const cardWidth = Math.max(Math.min(widest, SERVICE.maxCardShare * width), MIN_CARD_WIDTH);
+  const left = edge + cardWidth + edge / 2 + 6;
+  const columns = fitColumns(context, width - left, SERVICE.minPitch);
+  return { cardContext: context, edge, cardWidth, left, ...columns };
+}
+
 /**
  * Choose the number and width of the columns. `space` is the width to the right of the cards, which
  * they share with the margin. `isDocked` says that the margin is left too narrow for pills, and
  * `isTight` that the entries are too narrow for their text.
  */
-function fitColumns({ run, ruler }: Context, space: number) {
+function fitColumns({ run, ruler }: Context, space: number, minPitch = PITCH.min) {
   const { changes } = run.logs!;
   const needed = Math.max(findLastIndex(changes), COLUMNS.min);
-  const fitting = Math.floor((space - MARGIN_WIDTH.forArcs) / PITCH.min);
+  const fitting = Math.floor((space - MARGIN_WIDTH.forArcs) / minPitch);
   const columns = Math.min(needed, COLUMNS.max, fitting);
   const commands = changes.map(([_step, _node, _index, _stamp, command = ""]) => command);
   const textWidth = Math.max(0, ...commands.map((command) => ruler.width(command, 13, 650)));

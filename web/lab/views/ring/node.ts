@@ -10,6 +10,7 @@ import type { Focus, NodeState } from "../../scene/types.ts";
 import { classes, isPresent } from "../../shared/values.ts";
 import type { Box } from "../boxes.ts";
 import {
+  addMachineState,
   describeNode,
   getField,
   getTag,
@@ -64,13 +65,15 @@ export function layOutLabels(context: Context, isWide: boolean) {
   return { fields, size: { width, height: lineCount * ROOM_PER_LINE } };
 }
 
-function chooseFields({ run, fields }: Context, states: NodeState[]) {
+function chooseFields(context: Context, states: NodeState[]) {
+  const { run, fields } = context;
   // A node's color already says what it has voted for or decided.
   const hasColor = states.some(({ value }) => value !== null);
   return run.shown.map((shown, node) => {
     if (run.nodeCount > MAX_NODES.withFields) return [];
     const defaults = hasColor ? [] : shown.slice(0, MAX_DEFAULT_FIELDS);
-    return (fields?.[node] ?? defaults).filter((name) => getField(run.nodes[node], name).length);
+    const chosen = addMachineState(context, node, fields?.[node] ?? defaults);
+    return chosen.filter((name) => getField(run.nodes[node], name).length);
   });
 }
 
