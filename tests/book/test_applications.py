@@ -1,18 +1,21 @@
 """The order and the bank account do what chapters 4 and 5 say, with other seeds and after a reader's edits."""
 
-from contextlib import redirect_stdout
+import time
+from contextlib import nullcontext, redirect_stdout
 from io import StringIO
-from random import Random
+from random import Random, randrange
 
 import pytest
 
-from consensus_lab import Agreement, Crash, System, Validity, explore, exponential, simulate
-from consensus_lab.protocols import Add, Machine
+from consensus_lab import Agreement, Crash, ProtocolError, System, Validity, explore, exponential, simulate
+from consensus_lab.protocols import Add, Machine, MultiPaxos, TieBreakVote
 from consensus_lab.runtime import SimulatedCluster
-from tests.book.variables import load_variables, read_cells
+from tests.book.variables import load_variables, read_cells, read_payloads
+from tests.viz.scene.services import Deposit, Withdraw, replicate
 from tools.cells import run_cell
 
 A, B, C = range(3)
+ANSWERS = ["Add(100): ok", "Add(-70): ok", "Add(-50): declined"]
 SEEDS = [range(3), pytest.param(range(3, 30), marks=pytest.mark.ci), pytest.param(range(200), marks=pytest.mark.slow)]
 
 
@@ -58,42 +61,50 @@ def test_only_paxos_settles_the_order(paxos, seeds):
 
 
 @pytest.mark.parametrize("seeds", SEEDS)
-def test_survivors_agree_on_the_race(replication, seeds):
+def test_tie_break_answers_too_and_the_higher_ballot_wins(paxos, seeds):
+    paxos.variables.TieBreakVote = TieBreakVote
     for seed in seeds:
-        assert replication.run("replication-race", (", seed)", f", seed + {20 * seed})")) == [
-            "Slot 1: C's Add(100), ok",
-            "Slot 2: B's Add(-70), ok",
-            "Slot 3: A's Add(-70), declined",
-            "Balance: 30 on A, 30 on B",
-        ]
-        _, contested, *_ = replication.variables.slots
-        assert contested.to_run().last.proposed == {(A, Add(-70)), (B, Add(-70))}
+        tie_break, _ = paxos.run("paxos-order-run", ("seed=1", f"seed={seed}"), ("Coordinator, Majority", "TieBreak"))
+        assert tie_break in ("TieBreakVote: canceled canceled", "TieBreakVote: shipped shipped")
+        run = paxos.variables.cluster.to_run()
+        ballots = {getattr(record.envelope.message, "ballot", None) for record in run.message_records}
+        assert (1, A) in ballots and run.last[A].accepted == ((1, B), "canceled")
 
 
-@pytest.mark.ci
-def test_withdrawals_wait_for_a_majority(replication):
-    lines = replication.run("replication-race", ("slot.crash(C)", "slot.crash(C); slot.crash(B)"))
-    assert lines == ["Slot 1: C's Add(100), ok", "Balance: 100 on A, 100 on B"]
+def test_tie_break_can_disagree_without_a_crash():
+    system = System(TieBreakVote, 3, {A: "shipped", B: "canceled"}, timeouts=None)
+    assert "Agreement" in explore(system, properties=[Agreement()], stop_on_violation=True).violations
+
+
+@pytest.mark.parametrize("seeds", SEEDS)
+@pytest.mark.parametrize("delay", ["", ", delay=exponential(1)"])
+@pytest.mark.parametrize(
+    ("edits", "answers"),
+    [
+        ([], ["Slot 2: ok, balance 30", "Slot 3: declined, balance 30"]),
+        ([("-70", "-30")], ["Slot 2: ok, balance 70", "Slot 3: ok, balance 40"]),
+        ([("slot.crash(C)", "slot.crash(C); slot.crash(B)")], ["No answer without a majority"] * 2),
+    ],
+    ids=["unchanged", "smaller withdrawals", "two crashes"],
+)
+def test_answers_to_the_withdrawals(replication, edits, answers, delay, seeds):
+    replication.variables.exponential = exponential
+    for seed in seeds:
+        lines = replication.run("replication-withdrawals", (", seed)", f", seed + {20 * seed}{delay})"), *edits)
+        assert [line.strip() for line in lines if "submits" not in line] == ["Slot 1: ok, balance 100", *answers]
+
+
+def test_replica_runs_on_the_variable_of_chapter_1_and_catches_up_when_it_submits(replication):
     chapter = replication.variables
-    for slot in chapter.slots:
-        slot.restart(B)
-    for replica in chapter.a, chapter.b, chapter.a:
-        replica.catch_up()
-    assert chapter.a.state == chapter.b.state == 30
-    assert chapter.a.applied == chapter.b.applied == 3
-    assert chapter.Replica(B, chapter.Account(), chapter.slots).state == 30
-
-
-def test_every_slot_can_be_used_and_no_more(replication):
-    assert replication.run("replication-race", ("range(20)", "range(3)"))[-1] == "Balance: 30 on A, 30 on B"
-    with pytest.raises(RuntimeError, match="All 2 slots are full"):
-        replication.run("replication-race", ("range(20)", "range(2)"))
-
-
-def test_mutable_command_is_refused_before_it_reaches_a_slot(replication):
-    with pytest.raises(TypeError, match="must be immutable"):
-        replication.run("replication-race", ("Add(100)", "[100]"))
-    assert not replication.variables.c.waiting
+    write_once = load_variables("consensus", "WriteOnce").WriteOnce
+    log = [write_once(), write_once()]
+    first, second = (chapter.Replica(chapter.Account(), log) for _ in range(2))
+    first.submit(Add(5))
+    assert (first.state, second.state) == (5, 0)
+    second.submit(Add(5))
+    assert (first.state, second.state) == (5, 10)
+    with pytest.raises(RuntimeError, match="The log is full"):
+        first.submit(Add(5))
 
 
 class History(Machine):
@@ -110,27 +121,58 @@ def test_replicas_apply_each_command_once_with_random_delays(replication, seeds)
     for seed in seeds:
         random = Random(seed)
         slots = [SimulatedCluster(System(chapter.Paxos, 3), 8 * seed + i, delay=exponential(1)) for i in range(8)]
-        replicas = [chapter.Replica(node, History(), slots) for node in (A, B, C)]
-        commands = random.choices("xy", k=len(slots))
-        for command in commands:
-            random.choice(replicas).submit(command)
-            random.choice(replicas).catch_up()
-        for replica in replicas * 2:
-            replica.catch_up()
-        a, b, c = replicas
-        assert a.state == b.state == c.state and sorted(a.state) == sorted(commands)
+        replicas = [chapter.Replica(History(), [slot.write_once(node) for slot in slots]) for node in (A, B, C)]
+        commands = random.choices([Deposit(1), Withdraw(1)], k=len(slots))
+        for count, command in enumerate(commands, 1):
+            replica = random.choice(replicas)
+            replica.submit(command)
+            assert replica.state == commands[:count]
 
 
 @pytest.mark.parametrize("seeds", SEEDS)
 def test_bank_survives_the_crash_of_its_leader(replication, seeds):
     for seed in seeds:
-        lines = replication.run("replication-bank", ("seed=1", f"seed={seed}"))
-        assert lines == ["Add(100): ok", "Add(-70): ok", "Add(-50): declined", "Balance: 30 on B", "Balance: 30 on C"]
-        assert not replication.variables.run.violations
+        lines = replication.run("replication-bank", ("seed=1", f"seed={seed}"), ("until=66", "until=200"))
+        assert lines == ANSWERS
+        run = replication.variables.run
+        assert [balance for balance, _ in (run.last[B].state, run.last[C].state)] == [30, 30]
+        assert not run.violations
+
+
+@pytest.mark.parametrize("seeds", SEEDS)
+def test_bank_stops_answering_after_two_crashes(replication, seeds):
+    second_crash = "Crash(A))", "Crash(A)), (26, Crash(B))"
+    for seed in seeds:
+        *answers, last = replication.run("replication-bank", ("seed=1", f"seed={seed}"), second_crash)
+        assert answers == ANSWERS[: len(answers)]
+        assert last == f"Stopped at time 66, with {len(ANSWERS) - len(answers)} unanswered"
+
+
+def test_bank_counts_the_commands_that_it_has_no_time_for(replication):
+    *answers, last = replication.run("replication-bank", ("(Add(100), Add(-70), Add(-50))", "(Add(1),) * 100"))
+    assert last == f"Stopped at time 66, with {100 - len(answers)} unanswered"
+
+
+def test_figure_of_the_bank_tells_who_finished_the_withdrawal():
+    (figure,) = read_payloads([cell for cell in read_cells("replication") if cell.id == "replication-bank"], "figure")
+    [[moments]] = figure["moments"]
+    assert "B commits Add -70 and a no-op, and answers D." in [moment["text"] for moment in moments]
+
+
+@pytest.mark.parametrize(
+    ("pick", "is_rejected"), [(lambda: time.time(), True), (lambda: randrange(9), True), (lambda: {*"xy"}.pop(), False)]
+)
+def test_checks_reject_the_clock_and_random_numbers_but_not_the_order_of_a_set(pick, is_rejected):
+    class Picker(Machine):
+        def apply(self, state, command):
+            return pick(), "ok"
+
+    with pytest.raises(ProtocolError) if is_rejected else nullcontext():
+        assert explore(System(replicate(Picker(), MultiPaxos), 2, {A: "pick"}, timeouts=0))
 
 
 def test_leader_crashes_in_the_middle_of_the_withdrawal(replication):
-    replication.run("replication-bank")
+    assert replication.run("replication-bank") == ANSWERS
     run = replication.variables.run
     leader = run.configurations[run.events.index(Crash(A))][A]
     assert leader.role == "leader" and leader.commit_index == 1

@@ -13,6 +13,21 @@ class Receipt(Message):
     caption = "purchase {serial} is done; your total is {total}"
 
 
+class Till(Node):
+    """Charge the customer, and give a receipt."""
+
+    total: int = 0
+
+    decides = False
+    durable = ("total",)
+
+    def receive(self, sender, message):
+        match message:
+            case Charge(serial, amount):
+                self.total += amount
+                self.send(sender, Receipt(serial, self.total))
+
+
 class Customer(Node):
     """Buy items in turn, retrying each until its receipt arrives."""
 
@@ -44,18 +59,3 @@ class Customer(Node):
                 self.receipts.append(total)
                 self.clear_timer("no receipt")
                 self.ask()
-
-
-class Till(Node):
-    """Charge the customer, and give a receipt."""
-
-    total: int = 0
-
-    decides = False
-    durable = ("total",)
-
-    def receive(self, sender, message):
-        match message:
-            case Charge(serial, amount):
-                self.total += amount
-                self.send(sender, Receipt(serial, self.total))
