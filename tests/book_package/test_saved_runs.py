@@ -1,4 +1,4 @@
-"""Links to runs that were saved from earlier editions of the book still open."""
+"""Links to runs that were saved from earlier editions of the book still open, unless their messages have changed."""
 
 import json
 import subprocess
@@ -7,8 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from consensus_lab import Run
-from consensus_lab.protocols import Put
+from consensus_lab import ProtocolError, Run
 
 RUNS = [json.loads(line) for line in Path(__file__).with_name("saved_runs.jsonl").read_bytes().splitlines()]
 WORKER = "from consensus_book.worker import handle_request_json; print(handle_request_json(input()))"
@@ -22,8 +21,7 @@ def test_saved_run_opens_in_a_new_worker(run):
     assert reply["scene"]["run"]["events"] == run["events"]
 
 
-def test_run_of_multi_paxos_with_snapshots_opens():
+def test_run_with_a_message_whose_fields_have_changed_is_refused():
     text = Path(__file__).with_name("multi_paxos_with_snapshots.json").read_text(encoding="utf-8")
-    run = Run.from_json(text)
-    assert len(run.events) == len(json.loads(text)["events"])
-    assert run.decisions[0] == Put("x", 1)
+    with pytest.raises(ProtocolError, match=r"event \d+ of the run.*no message \['Promise'.* is in flight"):
+        Run.from_json(text)
