@@ -37,6 +37,11 @@ def test_standalone_figure_plays_offline(page, tmp_path):
     expect(page.get_by_label("Timeline")).to_have_value("1")
 
 
+def test_standalone_html_opts_out_of_dark_reader(page, tmp_path):
+    export_and_open(page, tmp_path / "run.html", Figure(simulate(System(MajorityVote, 3, {0: "red"}))))
+    assert page.locator("head > meta[name=darkreader-lock]").count() == 1
+
+
 def test_standalone_html_lists_its_steps_without_javascript(new_page, tmp_path):
     path = tmp_path / "run.html"
     Stage(simulate(System(MajorityVote, 2, {0: "red"}, names=["A'><i>", 'B"&#']), seed=1)).to_html(path)

@@ -24,6 +24,12 @@ def test_icons_menus_and_tooltips_render(name, site, page):
     page.locator(".tooltip.show").wait_for()
 
 
+@pytest.mark.parametrize("name", ["book/intro.html", "book/glossary.html", "search.html"])
+def test_page_opts_out_of_dark_reader(name, book):
+    soup = BeautifulSoup((book / name).read_text(encoding="utf-8"), "html.parser")
+    assert soup.select("head > meta[name=darkreader-lock]")
+
+
 # Return the style of a listing and its tokens, and that of the same markup as the widgets would render it.
 READ_CODE_STYLES = """() => {
     const read = element => {
