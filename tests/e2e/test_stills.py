@@ -20,7 +20,7 @@ def test_figure_with_a_cliffhanger_is_recorded_at_its_still(chromium):
 
     def record(**options):
         figure = Figure(run, moments=[("start", "Asked."), ("decides", "One knows."), ("end", "All know.")], **options)
-        return find_still(record_still(chromium, figure.render_html(figure.static_payload)))["png"]
+        return find_still(record_still(chromium, figure.render_html(figure.static_payload)))["image"]
 
     assert record(still=1, cliffhanger=0) == record(still=1) != record(still=0)
 

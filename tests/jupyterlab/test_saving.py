@@ -157,9 +157,9 @@ def read_title(page, path):
 
 
 def read_pictures(page, path):
-    """Return each figure's PNG, or None if it has a placeholder."""
+    """Return each figure's picture as bytes, or None if it has a placeholder."""
     stills = [STILL.search(data["text/html"]) for data in list_pictured_outputs(read_file(page, path))]
-    return [still and base64.b64decode(still["png"]) for still in stills]
+    return [still and base64.b64decode(still["image"]) for still in stills]
 
 
 def test_every_figure_is_saved_with_a_picture(page):
@@ -175,6 +175,19 @@ def test_every_figure_is_saved_with_a_picture(page):
     assert exported.count("data-still") == 2 and "run this cell again" not in exported
     save_and_reopen(page)
     expect(page.get_by_alt_text('A "vote" for $1 & <b>, at step')).to_be_visible()
+
+
+@pytest.mark.parametrize(("arguments", "expected"), [("arguments", "WEBP"), ("['image/unsupported']", "PNG")])
+def test_picture_is_webp_if_the_browser_can_encode_that(page, arguments, expected):
+    path = create_notebook(page, FIGURE)
+    run(page)
+    encode = "HTMLCanvasElement.prototype.toDataURL"
+    original = page.evaluate_handle(f"() => {encode}")
+    original.evaluate(f"original => {{ {encode} = function () {{ return original.apply(this, {arguments}) }} }}")
+    save(page)
+    original.evaluate(f"original => {{ {encode} = original }}")
+    (picture,) = read_pictures(page, path)
+    assert Image.open(io.BytesIO(picture)).format == expected
 
 
 def test_experiment_is_saved_at_its_current_setting(page):
@@ -324,6 +337,17 @@ def test_edit_during_the_last_write_is_marked_as_unsaved(page):
     assert page.evaluate(f"{NOTEBOOK}.model.dirty")
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("chapter", ["flp", "paxos"])
+def test_run_chapter_fits_the_default_limit_of_nginx_with_its_pictures(page, chapter):
+    path = create_notebook(page, FIGURE, *read_file(page, f"book/{chapter}.ipynb").cells)
+    run(page)
+    with limit_uploads(page, 2**20):
+        save(page)
+    pictures = read_pictures(page, path)
+    assert len(pictures) > 5 and all(pictures)
+
+
 def test_partly_run_chapter_is_saved_without_any_picture_once_it_is_too_large(page):
     stored = [cell for cell in read_file(page, "book/paxos.ipynb").cells if cell.get("outputs")]
     path = create_notebook(page, FIGURE, *stored)
@@ -339,7 +363,10 @@ def test_partly_run_chapter_is_saved_without_any_picture_once_it_is_too_large(pa
         set_title(page, "Edited")
         save(page)
     assert read_title(page, path) == "Edited" and not page.evaluate(f"{NOTEBOOK}.model.dirty")
-    assert [data["text/html"] for data in list_pictured_outputs(read_file(page, path))][1:] == expected
+    assert not any(read_pictures(page, path))
+    saved = [data["text/html"] for data in list_pictured_outputs(read_file(page, path))]
+    assert all("as too large" in html and "save the notebook in" not in html for html in saved)
+    assert [remove_still(html) for html in saved[1:]] == expected
 
 
 def test_save_as_leaves_out_the_pictures_only_after_a_refusal_of_their_size(page):

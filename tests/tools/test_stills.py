@@ -68,6 +68,15 @@ def test_still_that_jupyter_dropped_comes_from_git_if_that_is_installed(path, mo
     assert rerun(path, 0) == [render(0)]
 
 
+@pytest.mark.parametrize("media_type", ["image/webp", "image/png"])
+def test_still_that_jupyter_saved_is_recognized_but_never_reused(media_type, path):
+    recorded = render_with_still(0)
+    saved = recorded.replace(find_still(recorded)["digest"], "saved").replace("image/png", media_type)
+    assert remove_still(saved) == render(0)
+    nbformat.write(build_notebook(saved), path)
+    assert rerun(path, 0) == [render(0)]
+
+
 def test_complete_notebook_starts_no_browser(path, monkeypatch):
     monkeypatch.setattr("tools.notebooks.open_browser", lambda: pytest.fail("a browser was started"))
     record_missing_stills([path])
