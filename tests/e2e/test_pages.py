@@ -1,6 +1,7 @@
 """Size, accessibility, widget and link checks for every page of the book."""
 
 import json
+from collections import Counter
 from functools import cache
 from html.parser import HTMLParser
 from urllib.parse import unquote, urlsplit
@@ -50,6 +51,29 @@ def test_page_loads_within_its_size_limit(name, site, tab):
     assert [name for name in urls if any(part in name for part in LAZY_ASSETS)] == []
     assert len(sizes) > 5 and sum(sizes) < MAX_PAGE_BYTES
     client.detach()
+
+
+BLOCKING = "head > link[rel=stylesheet], head > script[src]:not([defer])"
+
+
+@pytest.mark.parametrize("name", ["book/intro.html", "book/deeper/raft_safety.html"])
+def test_files_that_block_rendering_are_requested_together_and_once(name, site, tab, page):
+    plain = tab(java_script_enabled=False)
+    plain.goto(f"{site}/{name}")
+    needed = plain.locator(BLOCKING).evaluate_all("tags => tags.map(tag => tag.href ?? tag.src)")
+    assert len(needed) > 1
+    requested, held = [], []
+
+    def hold_until_all_are_requested(route):
+        requested.append(route.request.url)
+        held.append(route)
+        while held and set(needed) <= set(requested):
+            held.pop().fallback()
+
+    page.route("**/_static/**", hold_until_all_are_requested)
+    load_page(page, f"{site}/{name}")
+    counts = Counter(urlsplit(url).path for url in requested)
+    assert [url for url in needed if counts[urlsplit(url).path] != 1] == []
 
 
 # The desktop layout is the same on every page, and the widgets' own tests cover light mode.
