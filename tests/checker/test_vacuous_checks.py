@@ -200,3 +200,9 @@ def test_missing_restart_is_noticed_after_the_timer_has_fired():
     system = System(Ticker, 1, {0: "red"}, **REBOOT)
     graph = explore(system, properties=[ANYTHING], after=Run(system, [Timeout(0, "tick")]))
     assert "define restart" in graph.results["P"].reason
+
+
+def test_fuzz_gives_a_shared_reason_once():
+    with pytest.raises(ProtocolError, match="Agreement, Validity: timers never fired.*timeouts=None") as caught:
+        fuzz(System(LateTimer, 2, {0: "red"}), properties=[Agreement(), Validity()], schedules=5, seconds=600)
+    assert str(caught.value).count("never fired") == 1
