@@ -53,6 +53,8 @@ def test_equal_maps_have_equal_states():
 
     assert final_state(Put("x", 1), Put("y", 2)) == final_state(Put("y", 0), Put("x", 1), Put("y", 2))
     assert final_state(Put("x", 1), Put("x", None)) == KeyValue.initial  # None stands for no value
+    assert final_state(Put("x", [1]), Put("y", 2)) == final_state(Put("y", 2), Put("x", [1]))
+    assert final_state(Put("x", [1]), Put("x", 1)) == final_state(Put("x", 1))
 
 
 def test_first_order_outcome_is_final():
