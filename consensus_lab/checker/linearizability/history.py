@@ -4,7 +4,7 @@ A node that acts as a client notes each call and return in its own fields, as a 
 those fields from step to step to learn when each record appeared, and pairs each call with its return.
 """
 
-from collections.abc import Hashable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any, NamedTuple, Protocol
 
@@ -19,7 +19,7 @@ class Specification(Protocol):
     """A sequential state machine. See `linearize` for its optional methods."""
 
     @property
-    def initial(self) -> Hashable:
+    def initial(self) -> Any:
         """The initial state."""
 
     def apply(self, state: Any, command: Any, /) -> tuple[Any, Any]:
@@ -35,7 +35,7 @@ class Operation:
     ----------
     client : int or str
         The client that made the call.
-    command, answer : hashable
+    command, answer : object
         The request and the response.
     invoked : float
         The time of the call.

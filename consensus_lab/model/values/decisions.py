@@ -31,6 +31,11 @@ def is_same_decision(a: Value, b: Value) -> bool:
     return to_decision_key(a) == to_decision_key(b)
 
 
+def is_equal(a: Value, b: Value) -> bool:
+    """Compare two nodes' values. Each has its own copy, so an object without ``__eq__`` goes by its contents."""
+    return a == b or is_same_decision(a, b)
+
+
 def show_decision(value: Value, others: Sequence[Value]) -> str:
     """Format a value, with its type if it could be mistaken for one of the `others`.
 
