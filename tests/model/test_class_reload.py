@@ -202,3 +202,10 @@ def test_run_with_a_replaced_message_in_flight_is_not_resumed(cell, resume):
     cell(CELL.partition("class Vote(Node)")[0])
     with pytest.raises(ProtocolError, match="one version of VoteFor"):
         resume(run)
+
+
+def test_old_message_inside_a_frozen_dataclass_is_noticed(cell):
+    module = cell(CELL + "from dataclasses import dataclass\n@dataclass(frozen=True)\nclass Parcel:\n    item: object")
+    parcel = module.Parcel(module.VoteFor("red"))
+    with pytest.raises(ProtocolError, match="VoteFor"):
+        simulate(System(cell().Vote, 3, {0: parcel}))

@@ -1,6 +1,7 @@
 """Strict equality compares types as well as values: `False` is not 0, and 1 is not 1.0."""
 
 from collections import deque
+from dataclasses import dataclass, field
 
 import pytest
 
@@ -210,3 +211,31 @@ def test_long_logs_that_differ_only_in_a_type_are_distinct(kind):
             self.set_timer("replace")
 
     assert len(explore(System(Logger, 1, timeouts=None), properties=[], reduce=False)) == 1 + len(logs)
+
+
+@dataclass(frozen=True)
+class Parcel:
+    content: object
+
+
+@dataclass(frozen=True)
+class Unchecked:
+    content: object = field(compare=False)
+
+
+@dataclass(frozen=True, eq=False)
+class Labeled(Parcel):
+    label: str
+
+
+@pytest.mark.parametrize("first, second", PAIRS)
+def test_frozen_dataclasses_differ_by_the_types_of_their_fields(first, second):
+    assert strict_equal(Parcel(Parcel(first)), Parcel(Parcel(first)))
+    assert not strict_equal(Parcel(Parcel(first)), Parcel(Parcel(second)))
+
+
+def test_frozen_dataclasses_differ_by_what_their_equality_overlooks():
+    marked = Parcel(1)
+    object.__setattr__(marked, "mark", "x")
+    for first, second in (Unchecked(1), Unchecked(2)), (Labeled(1, "a"), Labeled(1, "b")), (Parcel(1), marked):
+        assert first == second and not strict_equal(first, second)
