@@ -65,7 +65,7 @@ def test_verdict(row, graph):
 def test_fuzz_finds_violations_but_proves_nothing(row, graph):
     search = partial(fuzz, graph.system, properties=graph.properties, schedules=50, seconds=600)
     if row.status == "inconclusive":
-        with pytest.raises(ProtocolError, match=f"  {row.name}: "):
+        with pytest.raises(ProtocolError, match=rf"  (.+, )?{row.name}[,:] "):
             search()
         return
     report = search().results
