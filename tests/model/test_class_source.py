@@ -6,7 +6,7 @@ import pytest
 
 from consensus_book.worker import handle_request_json
 from consensus_lab.protocols import MajorityVote
-from consensus_lab.user_code import collect_source
+from consensus_lab.user_code import collect_source, load_source
 from tests.kernels import run_cells
 
 CELLS = [
@@ -62,3 +62,17 @@ def test_source_field_in_request_is_not_executed(notebook_output):
 
 def test_importable_protocol_needs_no_source():
     assert collect_source([MajorityVote]) == ""
+
+
+def test_variable_that_shares_its_name_with_a_parameter_is_not_collected(monkeypatch):
+    cell = """
+FEE = 1
+class Account:
+    initial = 0
+    def apply(self, balance):
+        return balance - FEE
+balance = Account.initial
+"""
+    monkeypatch.setattr("consensus_lab.user_code._iter_sources", lambda: [cell])
+    namespace = load_source(collect_source([type("Account", (), {"__module__": "__main__"})]))
+    assert namespace["Account"]().apply(5) == 4 and "balance" not in namespace
