@@ -31,7 +31,7 @@ def grade_protocol(name, protocol, names, case=None):
 
 def grade(name, code, case=None):
     names = load_submission(code)
-    return grade_protocol(name, find_last_protocol(names), names, case)
+    return grade_protocol(name, find_last_protocol(names, ignored=["Customer"]), names, case)
 
 
 def check_code(code, exercise="hand_over", **options):

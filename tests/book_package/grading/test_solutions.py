@@ -5,7 +5,7 @@ import pytest
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.submission import load_submission
 from tests.book.variables import PAGES, list_exercises
-from tests.book_package.grading.answers import grade, grade_protocol, read_solution
+from tests.book_package.grading.answers import check_code, grade, grade_protocol, read_solution
 
 QUICK = "hand_over", "single_coordinator", "paxos_acceptor", "raft_election", "pay_once"
 SOLUTIONS = [name if name in QUICK else pytest.param(name, marks=pytest.mark.ci) for name in CATALOG]
@@ -19,6 +19,14 @@ def test_every_exercise_is_in_a_chapter_and_has_a_solution():
 @pytest.mark.parametrize("name", CATALOG)
 def test_starter_fails(name):
     assert grade(name, CATALOG[name].starter).kind in ("violated", "unreachable")
+
+
+def test_till_is_checked_although_the_customer_comes_after_it():
+    starter = CATALOG["pay_once"].starter
+    assert "ExactlyOnce" in check_code(starter, "pay_once")["headline"]
+    till = starter[starter.index("class Till") : starter.index("class Customer")]
+    assert till
+    assert check_code(starter.replace(till, f"{read_solution('pay_once')}\n\n"), "pay_once")["kind"] == "passed"
 
 
 @pytest.mark.parametrize("name", SOLUTIONS)
