@@ -144,7 +144,7 @@ def test_fork_lists_its_own_steps_at_the_same_height(show):
         page.locator(".node.leader").click()
         press(page, "Crash")
         expect(list_steps(page).first).to_contain_text("A crashes")
-        expect(list_steps(page).filter(has_text="becomes leader")).not_to_have_count(0)
+        expect(list_steps(page).filter(has_text="and leads term")).not_to_have_count(0)
         assert page.locator(".cl-fig").bounding_box()["height"] == height
         press(page, "Back to the original run")
         expect(list_steps(page)).to_have_text(["1 They wait.", "2 A leads."])
