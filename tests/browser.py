@@ -21,6 +21,7 @@ ROOT = Path(__file__).resolve().parents[1]
 CHROMIUM_FLAGS = (
     "--disable-gpu",
     "--disable-quic",
+    "--disable-smooth-scrolling",  # An animated scroll stops short if a widget mounts on the way.
     "--disable-sync",
     "--no-first-run",
     "--disable-background-networking",
@@ -36,6 +37,16 @@ STORAGE_BLOCKED = """
             configurable: true, get() { throw new DOMException("no", "SecurityError") } });
 """
 STORAGE_FULL = "Storage.prototype.setItem = () => { throw new DOMException('full', 'QuotaExceededError') };"
+
+
+def slow(*values):
+    """Return a case for `pytest.mark.parametrize` that runs only in the slow tier."""
+    return pytest.param(*values, marks=pytest.mark.slow)
+
+
+def sweep(names, *on_each_push):
+    """Return a case for each name. All but the given ones run only in the slow tier."""
+    return [name if name in on_each_push else slow(name) for name in names]
 
 
 def _avoid_eval(wait):
@@ -188,6 +199,31 @@ def load_page(page, url):
 def scroll_to_widget(widget):
     """Scroll a widget into view, which mounts it."""
     widget.evaluate("element => (element.closest('.cell') ?? element).scrollIntoView()")
+
+
+# A widget plays by the times of its animation frames, and never backward.
+STOP_CLOCK = """text => {
+    const request = requestAnimationFrame;
+    const isStopped = () => document.body.textContent.includes(text);
+    window.requestAnimationFrame = callback => request(now => callback(isStopped() ? 0 : now));
+    return () => { window.requestAnimationFrame = request; };
+}"""
+
+
+@contextmanager
+def stopped_clock(page, once=""):
+    """Keep playback from advancing, however slow the test is: at once, or once the page has some text."""
+    resume = page.evaluate_handle(STOP_CLOCK, once)
+    try:
+        yield
+    finally:
+        resume.evaluate("resume => resume()")
+
+
+def expect_top(element, y, tolerance=3):
+    """Wait until an element's top is `y` pixels down the window."""
+    is_there = "([element, y, tolerance]) => Math.abs(element.getBoundingClientRect().top - y) <= tolerance"
+    element.page.wait_for_function(is_there, arg=[element.element_handle(), y, tolerance])
 
 
 def resize(page, width):

@@ -6,24 +6,13 @@ from playwright.sync_api import expect
 
 from consensus_book.widgets import RaftLab
 from tests.e2e.raft_lab import A, act, choose, press
-from tests.e2e.tours import every_tour, take_tour
+from tests.e2e.tours import LIVE, take_tour
 
-LIVE = ":is([aria-live], [role=status], [role=alert], [role=log]):not([aria-live=off])"
 LISTEN = """region => {
     window.heard = [];
     const observer = new MutationObserver(() => region.textContent && heard.push(region.textContent));
     observer.observe(region, { childList: true, characterData: true, subtree: true });
 }"""
-
-
-@every_tour
-def test_widget_is_silent_until_it_is_used(page, site, harness_url, name):
-    widget = next(take_tour(page, name, site, harness_url))
-    control = widget.locator("button:enabled:visible, input:visible").first
-    control.press("Tab")
-    expect(page.locator(f"[data-widget] {LIVE}").filter(has_text=re.compile(r"\S"))).to_have_count(0)
-    control.dispatch_event("click")  # as a screen reader does, without a key or a pointer
-    expect(widget.locator(f"{LIVE}:not(.cm-announced)")).not_to_have_count(0)
 
 
 def test_measurements_are_spoken_with_their_labels(page, site, harness_url):

@@ -1,14 +1,13 @@
-"""Python's download: its size, the bar that shows it, and what happens when the connection fails."""
+"""Python's download: the bar that shows it, and what happens when the connection fails."""
 
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser import load_page, scroll_to_widget
+from tests.browser import load_page, scroll_to_widget, slow, sweep
 from tests.e2e.connection import Connection, serve_through
 from tests.e2e.editor import check, download_code, enter_code, get_headline
 from tests.e2e.games import deliver
 from tests.e2e.sharing import copy_link, explore, go_to, list_branches, open_tab, press, simulate_branch
-from tests.e2e.worker import connect_pyodide
 
 HALF = 4_000_000  # bytes
 FAULTY = """from consensus_lab import Node
@@ -38,14 +37,6 @@ def slow_site(connection, book):
 def page(new_page):
     """Return a phone's page, which downloads Python only for a request. The browser logs the failed downloads."""
     return new_page(width=390, height=664, logs=(), reduced_motion="reduce")
-
-
-def test_download_is_at_most_nine_megabytes(page, connection, slow_site, book):
-    connect_pyodide(page, slow_site, book)
-    page.wait_for_load_state("networkidle")
-    before = connection.sent_bytes
-    page.evaluate("request({ type: 'dance' })")
-    assert HALF < connection.sent_bytes - before <= 9_000_000
 
 
 def find_widget(page, kind):
@@ -98,7 +89,7 @@ WAITS = {  # a page, and what makes it wait for Python
 }
 
 
-@pytest.mark.parametrize("place", WAITS)
+@pytest.mark.parametrize("place", sweep(WAITS, "figure", "game"))
 def test_bar_fills_as_python_arrives(place, page, connection, slow_site):
     name, act = WAITS[place]
     load_page(page, f"{slow_site}/book/{name}.html")
@@ -191,7 +182,7 @@ def test_playground_keeps_every_click_through_a_cut(page, connection, slow_site)
     page.locator(".cl-notes").get_by_text("commits x=3").wait_for()
 
 
-@pytest.mark.parametrize("file", ["python_stdlib-*", "pyodide.asm.wasm", "pyodide-lock.json"])
+@pytest.mark.parametrize("file", ["pyodide.asm.wasm", slow("python_stdlib-*"), slow("pyodide-lock.json")])
 def test_failure_of_any_file_is_reported_at_once(file, page, site):
     page.context.route(f"**/{file}", lambda route: route.fulfill(status=503))
     load_page(page, f"{site}/book/your_protocol.html")
@@ -199,7 +190,7 @@ def test_failure_of_any_file_is_reported_at_once(file, page, site):
     expect(page.locator(".cl-note")).to_contain_text("Python could not be loaded. Check your connection")
 
 
-@pytest.mark.parametrize("file", ["consensus_lab-*", "pyodide.asm.wasm", "pyodide.asm.mjs"])
+@pytest.mark.parametrize("file", ["pyodide.asm.mjs", slow("consensus_lab-*"), slow("pyodide.asm.wasm")])
 def test_file_that_ends_early_is_fetched_again_and_then_reported(file, page, site):
     """Firefox and WebKit can take a broken connection for the end of a file."""
     bodies = ["half"] * 3

@@ -7,9 +7,17 @@ from consensus_book.exercises import CATALOG
 from consensus_book.widgets import Exercise, YourProtocol
 from tests.book_package.grading.answers import grade, read_solution
 from tests.browser import page_factory, scroll_to_widget
-from tests.e2e.editor import check, download_code, enter_code, find_exercise, get_headline, wait_for_effects
+from tests.e2e.editor import (
+    check,
+    download_code,
+    enter_code,
+    find_exercise,
+    get_headline,
+    open_editor,
+    wait_for_effects,
+)
 from tests.e2e.harness import open_widget
-from tests.e2e.sharing import explore, simulate_branch
+from tests.e2e.sharing import explore, press, simulate_branch
 from tests.verdict_table import TABLE
 
 FIRST_EXERCISE = CATALOG["single_coordinator"]
@@ -106,6 +114,33 @@ def test_page_can_run_protocol_defined_in_chapter(chapter):
     stage = explore(figure)
     simulate_branch(stage)
     figure.get_by_role("button", name="Back to the text").click()
+
+
+def test_reader_steps_through_a_figure_forks_it_and_checks_an_edit(chapter):
+    for widget in chapter.locator("[data-widget=figure]").all():
+        scroll_to_widget(widget)
+    figure = chapter.get_by_role("group", name="Ask the coordinator")
+    caption = figure.locator(".cl-narration > [aria-live]")
+    expect(caption).to_contain_text("A's request arrives first")
+    press(figure, "Step through")
+    expect(caption).to_contain_text("A picks Ada")
+    press(figure, "Next")
+    expect(caption).to_contain_text("A's request arrives first")
+
+    for node, name in enumerate("AB"):
+        figure.locator(f"[data-node='{node}']").click()
+        press(figure, "Crash")
+        expect(caption).to_contain_text(f"{name} crashes")
+        press(figure, "Back to the original run")
+
+    editor = open_editor(chapter, "Coordinator")
+    check(editor)
+    assert get_headline(editor) == "Termination is violated"
+    enter_code(editor, download_code(editor).replace(" if self.value is None", ""))
+    check(editor)
+    assert get_headline(editor) == "Agreement is violated"
+    editor.locator(".cl-close").click()
+    editor.wait_for(state="detached")
 
 
 def test_error_is_shown_at_its_line(exercise):

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.book.variables import evaluate
-from tests.browser import load_page, scroll_to_widget
+from tests.browser import load_page, scroll_to_widget, stopped_clock
 from tests.e2e.legibility import VIEWPORT_HEIGHT, find_defects, visit_moments
 from tools.notebooks import BOOK, NOTEBOOKS
 
@@ -53,8 +53,9 @@ def test_every_slider_shows_another_ending_and_waits_for_play(name, open_experim
             expect(figure.locator(".cl-fig-outcome")).to_be_in_viewport()
             expect(figure.locator(".cl-moments li:last-child > [aria-current]")).to_be_visible()
             expect(figure.locator(".cl-stops i:not(.passed)")).to_have_count(0)
-            figure.get_by_role("button", name="Play", exact=True).click()
-            expect(figure.locator(".cl-next")).to_have_text("Next")
+            with stopped_clock(experiment.page):
+                figure.get_by_role("button", name="Play", exact=True).click()
+                expect(figure.locator(".cl-next")).to_have_text("Next")
     assert [url for url in requests if "python" in url or "pyodide" in url] == []
 
 

@@ -3,19 +3,18 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser import load_page
+from tests.browser import load_page, slow
 from tests.e2e.figures import assert_fits, every_screen
 
 CHAPTERS = ["consensus", "voting", "flp", "paxos", "replication"]
-every_window = pytest.mark.parametrize(("width", "height"), [(1366, 650), (1920, 1000), (390, 664)])
 
 
 def caption(page):
     return page.locator(".cl-narration > [aria-live]").first
 
 
-@every_window
-def test_first_screen_has_the_name_the_buttons_and_the_vote(site, new_page, width, height):
+@pytest.mark.parametrize(("width", "height"), [(1366, 650), (390, 664), slow(1920, 1000)])
+def test_first_screen_has_the_name_the_vote_and_a_working_header(site, new_page, width, height):
     page = new_page(width=width, height=height, reduced_motion="reduce")
     load_page(page, f"{site}/book/intro.html")
     expect(page.get_by_text("Consensus Lab", exact=True).locator("visible=true")).to_have_count(1)
@@ -23,11 +22,6 @@ def test_first_screen_has_the_name_the_buttons_and_the_vote(site, new_page, widt
         expect(page.locator(part).first).to_be_in_viewport(ratio=1)
     assert page.evaluate("document.documentElement.scrollWidth") == width
 
-
-@every_window
-def test_header_leads_to_the_contents_the_search_and_the_notebook(site, new_page, width, height):
-    page = new_page(width=width, height=height, reduced_motion="reduce")
-    load_page(page, f"{site}/book/intro.html")
     page.get_by_role("button", name="Launch interactive content").click()
     expect(page.get_by_role("link", name="JupyterLite")).to_be_in_viewport()
     page.locator(".bd-header-article").get_by_role("button", name="Search").click()
@@ -38,13 +32,19 @@ def test_header_leads_to_the_contents_the_search_and_the_notebook(site, new_page
     expect(page.get_by_role("heading", level=1)).to_contain_text("Raft playground")
 
 
-def test_start_reading_is_an_early_tab_stop(site, page):
+def test_start_reading_is_an_early_tab_stop_and_reduced_motion_shows_the_ending(site, new_page):
+    page = new_page(reduced_motion="reduce")
     load_page(page, f"{site}/book/intro.html")
     stops = []
     for _ in range(8):
         page.keyboard.press("Tab")
         stops.append(page.evaluate("document.activeElement.textContent"))
     assert "Start reading" in stops
+    assert page.locator(".cl-toggle").inner_text() == "Replay" and "Two against two" in caption(page).inner_text()
+
+    page.locator(".node[data-node='2'] .hit").click(force=True)  # This rewinds to the race for C.
+    expect(page.locator(".node[data-node='2']")).to_have_attribute("data-state", "undecided")
+    expect(page.locator(".msg.focus")).to_have_count(2)
 
 
 @pytest.mark.parametrize("theme", ["light", "dark"])
@@ -63,75 +63,43 @@ def test_cards_load_their_theme_s_pictures_after_the_vote(site, new_page, theme)
     page.wait_for_url("**/flp.html")
 
 
-def test_vote_moves_within_a_simulated_second(site, new_page):
-    page = new_page()
+def open_with_paused_clock(page, site):
     page.clock.install(time=0)
     page.clock.pause_at(1)
     page.goto(f"{site}/book/intro.html")
-    page.get_by_role("button", name="Pause").wait_for()
+    expect(page.locator(".cl-fig[data-playing]")).to_be_visible()
+
+
+@every_screen
+def test_vote_plays_once_and_crashes_without_python(site, new_page, width, height, limit):
+    page, urls = new_page(width=width, height=height, save_data=False, logs=()), []
+    page.context.route("**/pyodide/**", lambda route: route.abort())
+    page.on("request", lambda request: urls.append(request.url))
+    open_with_paused_clock(page, site)
     page.evaluate("""() => new Promise(resolve => { // The figure starts when an observer reports that it is in view.
         new IntersectionObserver(resolve).observe(document.body);
     })""")
     page.clock.run_for(1_000)
     expect(page.locator(".msg").first).to_be_attached()
-
-
-@every_screen
-def test_first_screen_moves_and_crashes_without_python(site, new_page, width, height, limit):
-    page = new_page(width=width, height=height)
-    page.goto(f"{site}/book/intro.html")
-    page.get_by_role("button", name="Pause").wait_for()
-    page.get_by_role("button", name="Replay").wait_for()  # It plays once, and stays at its ending.
+    page.clock.run_for(15_500)
+    expect(page.get_by_role("button", name="Replay")).to_be_visible()
+    page.clock.resume()
     assert "Two against two" in caption(page).inner_text()
     for part in ".bd-article h1 + p", ".cl-fig", ".cl-start ul":
         expect(page.locator(part).first).to_be_in_viewport(ratio=1)
-    for i, name in enumerate("ABCDE"):
-        page.locator(f".node[data-node='{i}'] .hit").click(force=True)
-        expect(caption(page)).to_contain_text("C stays up" if name == "C" else f"{name} crashes")
-        expect(page.locator(".node[data-state=crashed]")).to_have_count(int(name != "C"))
-        expect(page.locator(f".node[data-state=crashed][data-node='{i}']")).to_have_count(int(name != "C"))
+
+    page.mouse.wheel(0, 100)
+    page.wait_for_function("scrollY")
+    assert not page.workers and not [url for url in urls if "python" in url or "pyodide" in url]
+    with page.expect_worker():
+        for i, name in enumerate("ABCDE"):
+            page.locator(f".node[data-node='{i}'] .hit").click(force=True)
+            expect(caption(page)).to_contain_text("C stays up" if name == "C" else f"{name} crashes")
+            expect(page.locator(".node[data-state=crashed]")).to_have_count(int(name != "C"))
+            expect(page.locator(f".node[data-state=crashed][data-node='{i}']")).to_have_count(int(name != "C"))
     assert_fits(page.locator(".cl-fig"), limit)
-    assert not page.workers
-
-
-def test_first_screen_reaches_its_ending_in_about_fifteen_simulated_seconds(site, new_page):
-    page = new_page()
-    page.clock.install(time=0)
-    page.clock.pause_at(1)
-    page.goto(f"{site}/book/intro.html")
-    page.get_by_role("button", name="Pause").wait_for()
-    page.clock.run_for(16_500)
-    expect(page.get_by_role("button", name="Replay")).to_be_visible()
 
 
 @pytest.mark.parametrize(("width", "height"), [(1366, 630), (360, 640)])
 def test_first_screen_plays_in_a_short_window(site, new_page, width, height):
-    page = new_page(width=width, height=height)
-    page.goto(f"{site}/book/intro.html")
-    expect(page.locator(".cl-fig[data-playing]")).to_be_visible()
-
-
-def test_first_screen_rewinds_to_the_race_for_c(site, new_page):
-    page = new_page(reduced_motion="reduce")
-    page.goto(f"{site}/book/intro.html")
-    page.locator(".node[data-node='2'] .hit").click(force=True)
-    expect(page.locator(".node[data-node='2']")).to_have_attribute("data-state", "undecided")
-    expect(page.locator(".msg.focus")).to_have_count(2)
-
-
-def test_first_screen_downloads_python_only_after_a_click(site, new_page):
-    page, urls = new_page(save_data=False, logs=()), []
-    page.context.route("**/pyodide/**", lambda route: route.abort())
-    page.on("request", lambda request: urls.append(request.url))
-    page.goto(f"{site}/book/intro.html")
-    page.get_by_role("button", name="Replay").wait_for()
-    page.mouse.wheel(0, 100)
-    assert not page.workers and not [url for url in urls if "python" in url or "pyodide" in url]
-    with page.expect_worker():
-        page.locator(".node .hit").first.click(force=True)
-
-
-def test_first_screen_shows_its_ending_with_reduced_motion(site, new_page):
-    page = new_page(reduced_motion="reduce")
-    page.goto(f"{site}/book/intro.html")
-    assert page.locator(".cl-toggle").inner_text() == "Replay" and "Two against two" in caption(page).inner_text()
+    open_with_paused_clock(new_page(width=width, height=height), site)

@@ -1,7 +1,6 @@
 """Browser tests for the adversary game."""
 
 import random
-import re
 
 import pytest
 from playwright.sync_api import expect
@@ -9,7 +8,7 @@ from playwright.sync_api import expect
 from consensus_book.widgets import AdversaryGame
 from consensus_lab import System
 from consensus_lab.protocols import Coordinator, MajorityVote, RotatingCoordinator
-from tests.browser import load_page, scroll_to_widget
+from tests.browser import load_page, scroll_to_widget, stopped_clock
 from tests.e2e.games import (
     NEXT_FRAME,
     SLOW_PYTHON,
@@ -138,9 +137,10 @@ def test_demo_plays_without_python(play, adversary):
 
 def test_reader_takes_over_from_the_demo(play, adversary):
     page = play(adversary, "Rotating")
-    get_button(page, "Show me").click()
-    expect_score(page, re.compile(r"^([2-9]|\d\d) moves"))  # past the recorded opening
-    get_button(page, "Stop").click()
+    with stopped_clock(page, once="3 moves"):  # past the recorded opening
+        get_button(page, "Show me").click()
+        expect_score(page, "3 moves")
+        get_button(page, "Stop").click()
     get_node(page, "B").click()
     get_button(page, "crash B").click()
     expect(page.locator(".cl-story")).to_contain_text("B crashes")

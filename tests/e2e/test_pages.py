@@ -8,13 +8,12 @@ from urllib.parse import unquote, urlsplit
 
 import pytest
 
-from tests.browser import load_page, page_factory, resize, scroll_to_widget
+from tests.browser import load_page, page_factory, resize, scroll_to_widget, sweep
 from tests.e2e.pages import WIDGET_PAGES, list_documents
 
 PAGES = [f"{document}.html" for document in list_documents()]
 
 every_page = pytest.mark.parametrize("name", PAGES)
-every_page_with_widgets = pytest.mark.parametrize("name", WIDGET_PAGES)
 
 
 @pytest.fixture(scope="module")
@@ -36,8 +35,22 @@ LAZY_ASSETS = ("fontawesome.js", "searchtools", "searchindex", "language_data", 
 IS_WIDGET_MOUNTED = "!!document.querySelector('[data-widget]:has(+ .with-first-widget):not(:has(> script))')"
 
 
+def expand_details(page):
+    page.evaluate("for (const details of document.querySelectorAll('details')) details.open = true")
+
+
+def start_widgets(page):
+    """Scroll to each widget, wait until it has a control, and return them all."""
+    expand_details(page)
+    widgets = page.locator("[data-widget]").all()
+    for widget in widgets:
+        scroll_to_widget(widget)
+        widget.locator("button:visible, input:visible").first.wait_for()
+    return widgets
+
+
 @every_page
-def test_page_loads_within_its_size_limit(name, site, tab):
+def test_page_loads_within_its_size_limit_and_its_widgets_start(name, site, tab):
     page = tab(width=390, color_scheme="dark", reduced_motion="reduce")
     client, urls, sizes = page.context.new_cdp_session(page), [], []
     client.send("Network.enable")
@@ -51,6 +64,7 @@ def test_page_loads_within_its_size_limit(name, site, tab):
     assert [name for name in urls if any(part in name for part in LAZY_ASSETS)] == []
     assert len(sizes) > 5 and sum(sizes) < MAX_PAGE_BYTES
     client.detach()
+    assert start_widgets(page) or name not in WIDGET_PAGES
 
 
 BLOCKING = "head > link[rel=stylesheet], head > script[src]:not([defer])"
@@ -107,28 +121,11 @@ REMOVE_DUPLICATES = """() => {
 }"""
 
 
-def expand_details(page):
-    page.evaluate("for (const details of document.querySelectorAll('details')) details.open = true")
-
-
-# The widgets' own tests cover HTTP. Browsers restrict file URLs more, so check every page that way.
-@pytest.mark.parametrize(
-    ("origin", "name"),
-    [
-        ("http", "book/paxos.html"),
-        ("file", WIDGET_PAGES[0]),
-        *(pytest.param("file", name, marks=pytest.mark.slow) for name in WIDGET_PAGES[1:]),
-    ],
-)
-def test_every_widget_starts(name, origin, site, book, tab):
+@pytest.mark.parametrize("name", sweep(WIDGET_PAGES, WIDGET_PAGES[0]))
+def test_widgets_start_on_a_page_that_is_opened_from_disk(name, book, tab):
     page = tab()
-    page.goto(f"{site}/{name}" if origin == "http" else (book / name).as_uri())
-    expand_details(page)
-    widgets = page.locator("[data-widget]").all()
-    assert widgets
-    for widget in widgets:
-        scroll_to_widget(widget)
-        widget.locator("button:visible, input:visible").first.wait_for()
+    page.goto((book / name).as_uri())
+    assert start_widgets(page)
 
 
 # Return [details text, alt text, whether the image is visible, transcript] for each widget.
@@ -145,7 +142,7 @@ READ_FALLBACKS = """() => Promise.all([...document.querySelectorAll("[data-widge
 }))"""
 
 
-@every_page_with_widgets
+@pytest.mark.parametrize("name", sweep(WIDGET_PAGES, "book/voting.html", "book/flp.html"))
 def test_fallbacks_render_without_javascript(name, site, tab):
     page = tab(java_script_enabled=False)
     page.goto(f"{site}/{name}")
@@ -155,14 +152,9 @@ def test_fallbacks_render_without_javascript(name, site, tab):
     assert page.locator(".cl-rerun:visible").count() == 0
 
 
-def test_pages_without_widgets_omit_widget_scripts(site, page):
-    page.goto(f"{site}/book/glossary.html")
-    assert page.locator("script[src*='/widgets-']").count() == 0
-
-
 def test_pages_omit_the_scripts_of_unused_extensions(book):
     html = (book / "book/glossary.html").read_text(encoding="utf-8")
-    assert [name for name in ("thebe", "togglebutton") if name in html.lower()] == []
+    assert [name for name in ("thebe", "togglebutton", "/widgets-") if name in html.lower()] == []
 
 
 def test_root_redirects_to_first_page(site, page):

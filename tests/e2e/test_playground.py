@@ -5,16 +5,30 @@ from playwright.sync_api import expect
 
 from consensus_book.exercises import read_template
 from consensus_book.widgets import YourProtocol
-from tests.browser import resize
+from tests.browser import page_factory, resize
 from tests.e2e.editor import check, download_code, enter_code, get_headline, list_font_sizes, open_playground, restore
 from tests.e2e.harness import open_widget
 from tests.e2e.sharing import encode_link, explore
 
 
-def test_custom_protocol_can_be_checked(site, new_page, axe):
-    page = new_page()
-    page.goto(f"{site}/book/your_protocol.html")
-    page.locator(".cm-editor").wait_for()
+@pytest.fixture(scope="module")
+def _book_page(chromium, site):
+    """Open one page for the whole module, so that Pyodide starts only once."""
+    with page_factory(chromium) as new_page:
+        page = new_page(reduced_motion="reduce")
+        page.goto(f"{site}/book/your_protocol.html")
+        page.locator(".cm-editor").wait_for()
+        yield page
+
+
+@pytest.fixture
+def book_page(_book_page):
+    yield _book_page
+    _book_page.get_by_label("Custom property").clear()
+
+
+def test_custom_protocol_can_be_checked(book_page, axe):
+    page = book_page
     enter_code(page, "# mine")
     page.get_by_label("Start from").select_option(label="Gossip")
     page.get_by_label("Nodes").select_option(label="2")
@@ -226,9 +240,8 @@ class Shop(Node):
 """
 
 
-def test_violation_is_drawn_or_else_shown_as_text(site, page, axe):
-    page.goto(f"{site}/book/your_protocol.html")
-    page.locator(".cm-editor").wait_for()
+def test_violation_is_drawn_or_else_shown_as_text(book_page, axe):
+    page = book_page
     for _ in range(2):
         enter_code(
             page, PAYMENT.format('(Decimal("9.90"), datetime(2026, 1, 1, tzinfo=UTC), timedelta(1), UUID(int=1))')

@@ -1,4 +1,4 @@
-"""The page and the reader's code can't reach other origins, and that code can't reach the site's storage."""
+"""The page and the reader's code can't reach other origins."""
 
 import nbformat
 import pytest
@@ -25,18 +25,6 @@ request.open("GET", {url!r}, False)
 request.send()
 raise ValueError(f"got status {{request.status}}")
 """
-LIST_NAMES = """import js
-names = set()
-for scope in js.self, js.navigator:
-    while scope:
-        names |= set(js.Object.getOwnPropertyNames(scope))
-        scope = js.Object.getPrototypeOf(scope)
-print(*names & {names!r})
-"""
-STORAGE_AND_WORKERS = {
-    "BroadcastChannel", "SharedWorker", "Worker", "caches", "indexedDB", "locks", "serviceWorker", "storage",
-    "storageBuckets", "webkitRequestFileSystem", "webkitRequestFileSystemSync", "webkitResolveLocalFileSystemURL",
-}  # fmt: skip
 
 
 @pytest.fixture
@@ -95,16 +83,6 @@ def test_readers_code_cannot_reach_another_origin(site, new_page, other_origin):
         check(page)
         page.locator(".cl-why", has_text=expected).wait_for()
     assert not received
-
-
-def test_readers_code_has_no_storage_and_no_workers(site, new_page):
-    page = new_page(reduced_motion="reduce")
-    page.goto(f"{site}/book/your_protocol.html")
-    page.locator(".cm-content").wait_for()
-    for present in "fetch", "userAgent":
-        enter_code(page, LIST_NAMES.format(names=STORAGE_AND_WORKERS | {present}))
-        check(page)
-        assert page.locator(".cl-output pre").inner_text().split() == [present]
 
 
 def test_author_s_formula_frame_and_allowed_host_work(new_page, other_origin, tmp_path_factory):

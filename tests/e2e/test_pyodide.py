@@ -2,17 +2,19 @@
 
 import json
 import re
+from typing import NamedTuple
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Page, expect
 
 from consensus_book.worker import handle_request_json
 from consensus_lab import Crash, Run
 from consensus_lab.widgets.compression import unpack
 from consensus_lab.widgets.payloads import get_main_scene
 from consensus_lab.widgets.requests.dispatch import handle_request
-from tests.browser import POLL_INTERVAL_MS
+from tests.browser import POLL_INTERVAL_MS, page_factory, sweep
 from tests.e2e.bank import expect_balances, open_proposals, recover_and_deposit
+from tests.e2e.connection import Connection, serve_through
 from tests.e2e.sharing import (
     copy_link,
     encode_link,
@@ -27,6 +29,7 @@ from tests.e2e.sharing import (
 from tests.e2e.worker import connect_pyodide
 
 STAGE_DATA = r'data-widget="figure"[^>]*><script type="application/(json|zlib)">(.*?)</script>'
+DEVICES = {"iPhone": "iPhone; CPU iPhone OS 18_5 like Mac OS X", "Mac": "Macintosh; Intel Mac OS X 10_15_7"}
 RECORDED_FORKS = 5  # in the first figure, one per node
 
 
@@ -51,8 +54,30 @@ def wait_for_branch(stage, number, steps):
     expect_step(stage, steps)
 
 
-def test_pyodide_replies_match_cpython(page, site, book):
-    connect_pyodide(page, site, book)
+class Started(NamedTuple):
+    """A page whose Python has started, and what that took."""
+
+    page: Page
+    urls: list[str]
+    size: int  # in bytes
+    bytecode_error: str | None
+
+
+@pytest.fixture(scope="module", params=sweep(DEVICES, "iPhone"))
+def python(request, chromium, book):
+    """Start Pyodide once for the tests of the worker."""
+    connection, urls = Connection(), []
+    with serve_through(connection, book) as site, page_factory(chromium) as new_page:
+        page = new_page(user_agent=f"Mozilla/5.0 ({DEVICES[request.param]}) AppleWebKit/605.1.15 Safari/604.1")
+        page.context.on("request", lambda request: urls.append(request.url))
+        connect_pyodide(page, site, book)
+        page.wait_for_load_state("networkidle")
+        before = connection.sent_bytes
+        bytecode_error = run_in_worker(page, CHECK_BYTECODE)  # before any test imports more
+        yield Started(page, urls, connection.sent_bytes - before, bytecode_error)
+
+
+def test_pyodide_replies_match_cpython(python, book):
     run = first_run(book)
     messages = [
         {"type": "extend", "run": run, "at": 2, "event": {"kind": "deliver", "msg": 2}},
@@ -61,7 +86,7 @@ def test_pyodide_replies_match_cpython(page, site, book):
         {"type": "extend", "run": run, "at": 4, "event": {"kind": "crash", "node": 77}},
         {"type": "dance"},
     ]
-    replies = page.evaluate("messages => Promise.all(messages.map(message => request(message)))", messages)
+    replies = python.page.evaluate("messages => Promise.all(messages.map(message => request(message)))", messages)
     assert replies == [json.loads(json.dumps(handle_request(message))) for message in messages]
     assert ["scene" in reply for reply in replies] == [True, True, True, False, False]
 
@@ -85,13 +110,32 @@ assert not compiled_here, compiled_here
 """
 
 
-@pytest.mark.parametrize("device", ["Macintosh; Intel Mac OS X 10_15_7", "iPhone; CPU iPhone OS 18_5 like Mac OS X"])
-def test_python_starts_from_bytecode_and_downloads_each_file_once(new_page, site, book, device):
-    page, urls = new_page(user_agent=f"Mozilla/5.0 ({device}) AppleWebKit/605.1.15 Safari/604.1"), []
-    page.context.on("request", lambda request: urls.append(request.url))
-    connect_pyodide(page, site, book)
-    assert run_in_worker(page, CHECK_BYTECODE) is None
-    assert [sum(url.endswith(suffix) for url in urls) for suffix in (".whl", ".zip", ".wasm")] == [1, 1, 1]
+def test_python_starts_from_bytecode(python):
+    assert python.bytecode_error is None
+
+
+def test_download_has_each_file_once_and_is_at_most_nine_megabytes(python):
+    assert [sum(url.endswith(suffix) for url in python.urls) for suffix in (".whl", ".zip", ".wasm")] == [1, 1, 1]
+    assert 4_000_000 < python.size <= 9_000_000
+
+
+LIST_NAMES = """import js
+names = set()
+for scope in js.self, js.navigator:
+    while scope:
+        names |= set(js.Object.getOwnPropertyNames(scope))
+        scope = js.Object.getPrototypeOf(scope)
+raise ValueError(sorted(names & {names!r}))
+"""
+STORAGE_AND_WORKERS = {
+    "BroadcastChannel", "SharedWorker", "Worker", "caches", "indexedDB", "locks", "serviceWorker", "storage",
+    "storageBuckets", "webkitRequestFileSystem", "webkitRequestFileSystemSync", "webkitResolveLocalFileSystemURL",
+}  # fmt: skip
+
+
+def test_readers_code_has_no_storage_and_no_workers(python):
+    error = run_in_worker(python.page, LIST_NAMES.format(names=STORAGE_AND_WORKERS | {"fetch", "userAgent"}))
+    assert "['fetch', 'userAgent']" in error
 
 
 USEFUL_MODULES = """
@@ -110,8 +154,8 @@ assert "Counter" in pydoc.render_doc(collections.Counter)
 """
 
 
-def test_reader_can_import_useful_modules_and_is_told_about_the_others(page, site, book):
-    connect_pyodide(page, site, book)
+def test_reader_can_import_useful_modules_and_is_told_about_the_others(python):
+    page = python.page
     assert run_in_worker(page, f"import {', '.join(USEFUL_MODULES)}{USE_MODULES}") is None
     for statement, name in ("import xml.dom", "xml"), ("from smtplib import SMTP", "smtplib"), ("import xml", "xml"):
         assert f"{name} isn't available on this page. To import it, use a notebook." in run_in_worker(page, statement)

@@ -11,7 +11,7 @@ from playwright.sync_api import expect
 from consensus_book.chapters.replication.raft_lab.widget import OPENING, OPENING_TIME, RECORDED_UNTIL
 from consensus_book.widgets import RaftLab
 from tests.book_package.chapters.raft_specs import simulate_spec
-from tests.browser import load_page
+from tests.browser import load_page, stopped_clock
 from tests.e2e.figures import PAGE_HEADER
 from tests.e2e.film import FPS, follow_messages, record
 from tests.e2e.games import SLOW_PYTHON, busy_python, slow_click
@@ -102,11 +102,12 @@ def test_front_page_leads_to_a_second_leader_while_python_loads(new_page, site, 
     get_server(page, A).tap()
     page.get_by_role("button", name="Crash", exact=True).tap()
     expect(page.locator(".cl-instruction")).to_have_count(0)
-    page.get_by_role("button", name="Play", exact=True).tap()
-    expect(page.locator(".cl-notes").get_by_text("B is elected leader of term 2.")).to_be_in_viewport(ratio=1)
-    page.get_by_role("button", name="Send a command").tap()
-    expect(page.get_by_text("Loading Python to change this run")).to_be_in_viewport(ratio=1)
-    assert page.evaluate("scrollY") == 0
+    with stopped_clock(page, once="B is elected leader of term 2."):
+        page.get_by_role("button", name="Play", exact=True).tap()
+        expect(page.locator(".cl-notes").get_by_text("B is elected leader of term 2.")).to_be_in_viewport(ratio=1)
+        page.get_by_role("button", name="Send a command").tap()
+        expect(page.get_by_text("Loading Python to change this run")).to_be_in_viewport(ratio=1)
+        assert page.evaluate("scrollY") == 0
     (download,) = held
     download.continue_()
     page.locator(".cl-notes").get_by_text("B commits x=2 at index 2.").wait_for()
@@ -182,9 +183,17 @@ def test_missions_two_leaders_and_overwritten_entry(open_lab):
     assert not page.locator(".cl-violation").inner_text()
 
 
+@pytest.fixture
+def stopped_lab(open_lab):
+    """Yield the playground, in which time passes only when it is skipped."""
+    page = open_lab()
+    with stopped_clock(page):
+        yield page
+
+
 @pytest.mark.parametrize("seed", [0, pytest.param(1, marks=pytest.mark.slow), pytest.param(2, marks=pytest.mark.slow)])
-def test_display_matches_run_after_random_actions(open_lab, seed):
-    page, rng = open_lab(), random.Random(seed)
+def test_display_matches_run_after_random_actions(stopped_lab, seed):
+    page, rng = stopped_lab, random.Random(seed)
     history = [(0, set(), set(), set())]  # an independent model: time, crashed, isolated, blocked
     for _ in range(16):
         _, crashed, isolated, blocked = history[-1]

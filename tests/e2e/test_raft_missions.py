@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from consensus_book.chapters.replication.raft_lab.missions import LIKELY_MOVES, MISSIONS
 from consensus_book.widgets import RaftLab
 from tests.book_package.chapters.raft_specs import read_stored_payload
-from tests.browser import STORAGE_BLOCKED, STORAGE_FULL, load_page
+from tests.browser import STORAGE_BLOCKED, STORAGE_FULL, load_page, stopped_clock
 from tests.e2e.film import record
 from tests.e2e.games import SLOW_PYTHON, busy_python
 from tests.e2e.harness import PYTHON, open_widget
@@ -156,8 +156,9 @@ def test_reader_can_play_on_after_a_miss(open_recorded):
     start(page, LOST)
     act(page, A, "Time out now")
     expect_pause(page, "No win yet")
-    press(page, "Play")
-    expect(page.locator(".cl-notes")).to_contain_text("commits x=3")
+    with stopped_clock(page, once="commits x=3"):
+        press(page, "Play")
+        expect(page.locator(".cl-notes")).to_contain_text("commits x=3")
 
 
 def test_hint_keeps_a_good_first_move_and_the_lesson_foretells_the_retry(open_recorded):

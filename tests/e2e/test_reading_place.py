@@ -3,11 +3,14 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser import STORAGE_FULL, load_page
+from tests.browser import STORAGE_FULL, expect_top, load_page, slow
 
 LAPTOP, PHONE = {"width": 1366, "height": 768}, {"width": 390, "height": 664}
-every_screen = pytest.mark.parametrize("screen", [LAPTOP, PHONE], ids=["laptop", "phone"])
-every_browser = pytest.mark.parametrize("has_anchoring", [True, False], ids=["anchoring", "no anchoring"])
+every_screen_and_browser = pytest.mark.parametrize(
+    ("screen", "has_anchoring"),
+    [(PHONE, False), slow(PHONE, True), slow(LAPTOP, False), slow(LAPTOP, True)],
+    ids=["phone without anchoring", "phone", "laptop without anchoring", "laptop"],
+)
 # Resolves once every widget near the window is mounted, and nothing has moved for 20 frames.
 SETTLE = """async () => {
     const isWaiting = widget => {
@@ -44,27 +47,30 @@ def open_page(site, new_page):
     return open_page
 
 
-def get_top(element):
+def expect_settled(element, y, tolerance=3):
     element.page.evaluate(SETTLE)
-    return element.bounding_box()["y"]
+    expect_top(element, y, tolerance)
+
+
+def expect_below_header(heading):
+    expect_settled(heading, 99, tolerance=50)
 
 
 def scroll_to(element, top):
-    for _ in range(2):  # Mounting changes the heights around it.
-        element.evaluate("(element, top) => scrollBy(0, element.getBoundingClientRect().top - top)", top)
+    """Scroll until an element rests at a height in the window. Mounting changes the heights around it."""
+    while abs(distance := element.bounding_box()["y"] - top) > 1:
+        element.page.evaluate("distance => scrollBy(0, distance)", distance)
         element.page.evaluate(SETTLE)
 
 
-@every_browser
-@every_screen
+@every_screen_and_browser
 def test_reload_returns_to_the_same_challenge(open_page, screen, has_anchoring):
     page = open_page("challenges.html", screen, has_anchoring)
     exercise = page.locator("#leader-election [data-widget=exercise]")
     scroll_to(exercise, -200)
-    top = get_top(exercise)
     for _ in range(2):
         page.reload()
-        assert get_top(exercise) == pytest.approx(top, abs=3)
+        expect_settled(exercise, -200)
 
 
 def test_leaving_raises_no_error_once_storage_has_filled_up(open_page):
@@ -74,14 +80,16 @@ def test_leaving_raises_no_error_once_storage_has_filled_up(open_page):
     assert page.evaluate("history.scrollRestoration") == "auto"
 
 
-@pytest.mark.parametrize("fragment", ["#why-paxos-is-safe", "#figure=one-ballot&step=2", "#run=one-ballot&step=2"])
+@pytest.mark.parametrize(
+    "fragment", ["#run=one-ballot&step=2", slow("#figure=one-ballot&step=2"), slow("#why-paxos-is-safe")]
+)
 def test_reload_prefers_the_reader_s_place_to_the_link_that_they_came_by(open_page, fragment):
     page = open_page(f"paxos.html{fragment}", LAPTOP)
     page.keyboard.press("Escape")
     heading = page.locator("#summary > h2")
     scroll_to(heading, 200)
     page.reload()
-    assert get_top(heading) == pytest.approx(200, abs=3)
+    expect_settled(heading, 200)
     expect(page.locator("dialog[open]")).to_have_count(0)
 
 
@@ -90,51 +98,45 @@ def test_back_button_returns_to_the_same_place(open_page, site):
     heading = page.locator("#why-paxos-is-safe > h2")
     scroll_to(heading, 300)
     page.evaluate("location.hash = 'summary'")
-    assert get_top(page.locator("#summary > h2")) < 150
+    expect_below_header(page.locator("#summary > h2"))
     scroll_to(heading, 100)
     load_page(page, f"{site}/book/glossary.html")
     page.go_back()
-    assert get_top(heading) == pytest.approx(100, abs=3)
+    expect_settled(heading, 100)
 
 
-@every_browser
-@every_screen
+@every_screen_and_browser
 def test_links_to_headings_end_at_the_heading(open_page, screen, has_anchoring):
     page = open_page("challenges.html#leader-election", screen, has_anchoring)
-    top = get_top(page.locator("#leader-election > :first-child"))
-    assert 48 < top < 150
+    expect_below_header(page.locator("#leader-election > :first-child"))
     for section in page.locator("section:has(> .cell [data-widget=exercise])").all()[::-5]:
         section.evaluate("section => location.hash = section.id")
-        assert 48 < get_top(section.locator("h2, h3").first) < 150
+        expect_below_header(section.locator("h2, h3").first)
 
 
-@every_browser
-@pytest.mark.parametrize(
-    ("screen", "changed"),
-    [(LAPTOP, {"width": 683, "height": 768}), (PHONE, {"width": 664, "height": 390})],
-    ids=["halved", "rotated"],
-)
+@every_screen_and_browser
 @pytest.mark.parametrize(
     ("address", "selector"),
-    [("paxos.html", "#why-paxos-is-safe > p"), ("reference/api/widgets.html", "#saving-and-sharing-a-run > p")],
+    [("paxos.html", "#why-paxos-is-safe > p"), slow("reference/api/widgets.html", "#saving-and-sharing-a-run > p")],
     ids=["chapter", "reference"],
 )
-def test_text_stays_when_the_width_changes(open_page, address, selector, screen, changed, has_anchoring):
+def test_text_stays_when_the_width_changes(open_page, address, selector, screen, has_anchoring):
+    changed = {"width": 683, "height": 768} if screen == LAPTOP else {"width": 664, "height": 390}
     page = open_page(address, screen, has_anchoring)
     paragraph = page.locator(selector).first
     scroll_to(paragraph, 70)
     for size in changed, screen, changed:
         page.set_viewport_size(size)
-        assert get_top(paragraph) == pytest.approx(70, abs=3)
+        expect_settled(paragraph, 70)
 
 
 def test_reader_can_scroll_away_from_a_link(open_page):
     page = open_page("paxos.html#why-paxos-is-safe", LAPTOP)
     heading = page.locator("#why-paxos-is-safe > h2")
-    top = get_top(heading)
+    expect_below_header(heading)
+    top = heading.bounding_box()["y"]
     page.evaluate("scrollBy(0, -40)")
-    assert get_top(heading) == pytest.approx(top + 40, abs=1)
-    # Chromium animates this scroll, and stops short of the end if a widget mounts on the way.
+    expect_settled(heading, top + 40, tolerance=1)
     page.keyboard.press("End")
+    page.evaluate(SETTLE)
     expect(heading).not_to_be_in_viewport()
-    assert get_top(heading) < -LAPTOP["height"]

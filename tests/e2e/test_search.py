@@ -1,9 +1,9 @@
 """The site search finds the section that answers a query, puts definitions first and ignores code."""
 
-from urllib.parse import quote
-
 import pytest
 from playwright.sync_api import expect
+
+from tests.browser import load_page, page_factory
 
 SEARCHES = {  # query -> how the first result's link ends, and words from its excerpt
     "does paxos violate flp": ("paxos.html#does-paxos-violate-flp", "violate FLP"),
@@ -54,43 +54,59 @@ VOCABULARY = {  # query -> words from its definition
 }
 
 
-def search(page, site, query):
-    """Return the link and the excerpt of the first result."""
-    page.goto(f"{site}/search.html?q={quote(query)}")
-    page.locator(".search-summary", has_text="Search finished").wait_for()
-    results = page.locator("#search-results li")
-    # Leaving earlier would abort the requests for excerpts. Results for the API's names have a description instead.
-    expect(results.filter(has_not=page.locator("> .context, > span"))).to_have_count(0)
-    return results.first.locator("a").get_attribute("href"), results.first.locator(".context").inner_text()
+# Search again without loading the page again. Only the first result fetches its excerpt.
+SEARCH = """query => {
+    const fetchPage = (window.fetchPage ??= fetch);
+    window.fetch = url => {
+        window.fetch = () => new Promise(() => {});
+        return fetchPage(url);
+    };
+    document.querySelector("#search-results").replaceChildren();
+    Search.performSearch(query);
+}"""
+
+
+@pytest.fixture(scope="module")
+def search(chromium, site):
+    """Yield a function that returns the link and the excerpt of a query's first result, or None."""
+
+    def search(query):
+        page.evaluate(SEARCH, query)
+        expect(page.locator(".search-summary")).not_to_be_empty()
+        new_page.check()
+        first = page.locator("#search-results li").first
+        if first.count():
+            return first.locator("a").get_attribute("href"), first.locator(".context").inner_text()
+
+    with page_factory(chromium) as new_page:
+        page = new_page()
+        load_page(page, f"{site}/search.html")
+        yield search
 
 
 @pytest.mark.parametrize("query", SEARCHES)
-def test_query_finds_its_section_first(query, site, new_page):
+def test_query_finds_its_section_first(query, search):
     ending, words = SEARCHES[query]
-    link, excerpt = search(new_page(), site, query)
+    link, excerpt = search(query)
     assert link.endswith(ending)
     assert words.lower() in excerpt.lower()
 
 
 @pytest.mark.slow
-def test_terms_find_their_definitions_first(site, new_page):
-    page = new_page()
-    for query, words in VOCABULARY.items():
-        link, excerpt = search(page, site, query)
-        assert "glossary.html#term-" in link and words in excerpt, query
+@pytest.mark.parametrize("query", VOCABULARY)
+def test_term_finds_its_definition_first(query, search):
+    link, excerpt = search(query)
+    assert "glossary.html#term-" in link and VOCABULARY[query] in excerpt
 
 
-def test_bibliography_is_not_indexed(site, page):
-    assert "Satoshi" in page.request.get(f"{site}/book/references.html").text()
-    page.goto(f"{site}/search.html?q=Satoshi")
-    page.get_by_text("did not match any documents").wait_for()
+def test_bibliography_is_not_indexed(book, search):
+    assert "Satoshi" in (book / "book/references.html").read_text(encoding="utf-8")
+    assert search("Satoshi") is None
 
 
-def test_code_and_outputs_are_not_indexed(site, new_page):
-    page = new_page()
-    guide = page.request.get(f"{site}/book/how_to/teach_a_class.html").text()
+def test_code_and_outputs_are_not_indexed(book, search):
+    guide = (book / "book/how_to/teach_a_class.html").read_text(encoding="utf-8")
     assert "→ A MayI" in guide  # MayI appears only in code and in a trace.
-    page.goto(f"{site}/search.html?q=MayI")
-    page.get_by_text("did not match any documents").wait_for()
-    page.goto(f"{site}/search.html?q=cake")
-    assert "slice of cake" in page.locator("#search-results .context").first.inner_text()
+    assert search("MayI") is None
+    _, excerpt = search("cake")
+    assert "slice of cake" in excerpt

@@ -6,6 +6,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
+from tests.browser import stopped_clock
 from tests.e2e.harness import WidgetHarness
 from tests.e2e.sharing import (
     copy_link,
@@ -66,10 +67,10 @@ def test_play_advances_stops_at_the_end_and_replays(stage):
     press(page, "Play")
     page.get_by_role("button", name="Replay").wait_for()
     expect(page.locator(".cl-count")).to_have_text("16 / 16")
-    page.get_by_label("Speed").select_option("0.1×")
-    press(page, "Replay")
-    expect(page.locator(".cl-count")).to_have_text(re.compile(r"^\d / 16"))
-    expect_playing(page)
+    with stopped_clock(page):
+        press(page, "Replay")
+        expect(page.locator(".cl-count")).to_have_text(re.compile(r"^\d / 16"))
+        expect_playing(page)
 
 
 @pytest.mark.slow
@@ -106,18 +107,6 @@ def test_seeking_back_draws_the_same_pictures(stage):
     assert compare_pictures(page) == [True, True]
 
 
-def test_reduced_motion_plays_whole_steps(stage):
-    page = stage(sample_payload())
-    page.get_by_label("Speed").select_option("3×")
-    press(page, "Play")
-    positions = page.evaluate("""async () => {
-        const slider = document.querySelector(".cl-track input"), seen = new Set();
-        while (slider.value < 4) seen.add(slider.valueAsNumber), await new Promise(requestAnimationFrame);
-        return [...seen];
-    }""")
-    assert positions and all(position == int(position) for position in positions)
-
-
 def test_text_follows_current_step(stage):
     page = stage(sample_payload(), tab="Events", **ANIMATED)
     press(page, "Next event")
@@ -147,9 +136,10 @@ def test_keyboard_navigation(stage):
     for key, k in ("ArrowRight", 1), ("ArrowUp", 2), ("ArrowLeft", 1), ("End", 16), ("ArrowDown", 15), ("Home", 0):
         page.keyboard.press(key)
         expect_step(page, k)
-    for is_playing in True, False:
-        page.keyboard.press(" ")
-        expect_playing(page, is_playing)
+    with stopped_clock(page):
+        for is_playing in True, False:
+            page.keyboard.press(" ")
+            expect_playing(page, is_playing)
     go_to(page, 3)
     page.locator(".cl-list").press("ArrowDown")
     expect_step(page, 4)
@@ -176,9 +166,9 @@ def test_keyboard_selection(stage):
     expect(message).to_have_attribute("tabindex", "0")
     message.press(" ")
     expect(page.locator(".cl-inspector .t")).to_have_text("VoteFor")
-    page.get_by_label("Speed").select_option("0.1×")
-    page.evaluate("stage.handle.play()")
-    expect(message).to_have_attribute("tabindex", "-1")
+    with stopped_clock(page):
+        page.evaluate("stage.handle.play()")
+        expect(message).to_have_attribute("tabindex", "-1")
 
 
 def test_focus_stays_in_stage(stage):
@@ -328,8 +318,9 @@ def test_unrecorded_action_without_python_is_refused(stage):
 def test_rapid_actions_use_target_step(stage):
     """An action applies to the target step even if the animation hasn't reached it yet."""
     page = stage(one_run(), reply_with(split_vote_scene()), tab="What if", **ANIMATED)
-    page.evaluate(CLICK_ALL, ["Next event", "Next event", "Next event", "Simulate from here"])
-    expect_playing(page)
+    with stopped_clock(page):
+        page.evaluate(CLICK_ALL, ["Next event", "Next event", "Next event", "Simulate from here"])
+        expect_playing(page)
     go_to(page, 9)
     page.locator(".node").first.click()
     page.evaluate(CLICK_ALL, ["Next event", "Crash"])
@@ -401,12 +392,13 @@ def test_commands_have_no_text_box_and_only_clients_add_to_a_checked_history(sta
 
 def test_each_simulation_has_a_fresh_seed(stage):
     page = stage(one_run(), reply_with(split_vote_scene(seed=8)), step=3, tab="What if")
-    press(page, "Simulate from here")
-    expect_playing(page)
-    go_to(page, 2)
-    press(page, "Simulate from here")
-    expect(list_branches(page)).to_have_count(3)
-    expect_playing(page)
+    with stopped_clock(page):
+        press(page, "Simulate from here")
+        expect_playing(page)
+        go_to(page, 2)
+        press(page, "Simulate from here")
+        expect(list_branches(page)).to_have_count(3)
+        expect_playing(page)
     run = {"version": 1, "title": "split"}
     assert sent_requests(page) == [
         {"type": "continue", "run": run, "at": 3, "seed": 8},

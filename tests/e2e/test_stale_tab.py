@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser import scroll_to_widget
+from tests.browser import scroll_to_widget, sweep
 from tests.e2e.sharing import explore, open_tab, press
 
 
@@ -42,7 +42,6 @@ PATHS = {  # the files that fail, an action that needs them and returns its widg
     "wheel": ("consensus_lab-*", simulate, BRANCH),
     "archives": ("{consensus_lab,python_stdlib}-*", simulate, BRANCH),
 }
-every_path = pytest.mark.parametrize("path", PATHS)
 
 
 def fail_to_load(path, respond, site, new_page):
@@ -55,14 +54,14 @@ def fail_to_load(path, respond, site, new_page):
 
 
 @pytest.mark.slow
-@every_path
+@pytest.mark.parametrize("path", PATHS)
 def test_file_of_an_earlier_deployment_asks_for_a_reload(path, site, new_page):
     _, widget = fail_to_load(path, lambda route: route.fulfill(status=404), site, new_page)
     widget.get_by_text("Reload the page").wait_for()
     expect(widget.get_by_text("Check your connection").or_(widget.get_by_text("Try again"))).to_have_count(0)
 
 
-@every_path
+@pytest.mark.parametrize("path", sweep(PATHS, "widget", "figure", "listing", "editor", "client"))
 def test_network_failure_can_be_retried(path, site, new_page):
     page, widget = fail_to_load(path, lambda route: route.abort(), site, new_page)
     message = widget.get_by_text("Check your connection")

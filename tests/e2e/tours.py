@@ -3,11 +3,10 @@
 A *tour* is a generator that uses a widget as a reader does. It yields whenever the widget has come to rest.
 """
 
-import pytest
 from playwright.sync_api import expect
 
 from consensus_book.exercises import CATALOG
-from consensus_book.widgets import OutcomeView
+from consensus_book.widgets import Exercise, OutcomeView
 from consensus_lab.protocols import Coordinator
 from tests.browser import load_page, scroll_to_widget
 from tests.e2e.editor import check, wait_for_effects
@@ -17,6 +16,7 @@ from tests.e2e.raft_lab import B, E, act, open_menu, press
 
 # The widget on tour, and a listing's editor, which is outside its widget.
 ROOTS = "[data-toured], .cl-listing-editor"
+LIVE = ":is([aria-live], [role=status], [role=alert], [role=log]):not([aria-live=off])"
 
 
 def press_each(widget, *names):
@@ -144,6 +144,11 @@ def tour_outcome(widget):
         yield
 
 
+# These are toured in the harness. Only a notebook has an outcome, and on a page a Check would have to start Pyodide.
+UNPAGED = {
+    "exercise": lambda: Exercise("off_by_one"),
+    "outcome": lambda: OutcomeView(CATALOG["off_by_one"].check(Coordinator)),
+}
 # By name: the page, the widget's kind, its index among those of its kind, and the tour.
 TOURS = {
     "figure": ("voting", "figure", 0, tour_figure),
@@ -158,11 +163,10 @@ TOURS = {
     "raft_lab": ("raft_playground", "raft_lab", 0, tour_raft_lab),
     "majorities": ("voting", "majorities", 0, tour_majorities),
     "linearization_points": ("building_on_the_log", "linearization_points", 0, tour_linearization_points),
-    "exercise": ("voting", "exercise", 0, tour_exercise),
+    "exercise": (None, "exercise", 0, tour_exercise),
     "listing": ("voting", "listing", 0, tour_listing),
-    "outcome": (None, "outcome", 0, tour_outcome),  # Only a notebook has one.
+    "outcome": (None, "outcome", 0, tour_outcome),
 }
-every_tour = pytest.mark.parametrize("name", TOURS)
 
 
 def take_tour(page, name, site, harness_url):
@@ -172,7 +176,7 @@ def take_tour(page, name, site, harness_url):
     if document:
         load_page(page, f"{site}/book/{document}.html")
     else:
-        open_widget(page, OutcomeView(CATALOG["off_by_one"].check(Coordinator)), harness_url)
+        open_widget(page, UNPAGED[name](), harness_url)
     widget = page.locator(f"[data-widget={kind}]").nth(index)
     scroll_to_widget(widget)
     widget.evaluate("widget => widget.dataset.toured = ''")
