@@ -4,6 +4,7 @@ The book's package is built from these copies and may not import while they are 
 """
 
 import re
+import sys
 from pathlib import Path
 
 import nbformat
@@ -14,9 +15,17 @@ CHAPTERS = "consensus", "voting", "flp", "paxos", "replication", "raft_rules", "
 SUBCLASS = re.compile(r"^class (\w+)\(", re.MULTILINE)
 
 
+def read_notebook(path):
+    """Return a notebook, or exit with a message if its file is missing or damaged."""
+    try:
+        return nbformat.read(path, as_version=4)
+    except (OSError, ValueError, nbformat.ValidationError) as error:
+        sys.exit(f"{path} must be a notebook, got {error!s:.100}; correct the name, or repair the file")
+
+
 def collect_cells(chapters=CHAPTERS):
     """Return the source of each visible cell that defines a subclass, by the name of the last one."""
-    cells = (cell for name in chapters for cell in nbformat.read(BOOK / f"{name}.ipynb", as_version=4).cells)
+    cells = (cell for name in chapters for cell in read_notebook(BOOK / f"{name}.ipynb").cells)
     sources = (cell.source for cell in cells if cell.cell_type == "code" and not cell.metadata.get("tags"))
     return {names[-1]: f"{source.strip()}\n" for source in sources if (names := SUBCLASS.findall(source))}
 

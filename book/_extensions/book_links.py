@@ -40,7 +40,11 @@ logger = logging.getLogger(__name__)
 def read_citation_keys():
     """Return the key of each bibliography entry, by the URL that pages link to."""
     entries = parse_file(BOOK / "references.bib").entries
-    return {entry.fields.get("url") or f"https://doi.org/{entry.fields['doi']}": key for key, entry in entries.items()}
+    keys = {}
+    for key, entry in entries.items():
+        if "url" in entry.fields or "doi" in entry.fields:  # Any other entry can be cited only in MyST.
+            keys[entry.fields.get("url") or f"https://doi.org/{entry.fields['doi']}"] = key
+    return keys
 
 
 def read_terms():

@@ -31,7 +31,10 @@ def read_code(listing):
     definition = re.compile(rf"^class {listing.name}\(", re.MULTILINE)
     sources = list(filter(definition.search, ("".join(c["source"]) for c in cells if c["cell_type"] == "code")))
     if len(sources) != 1:
-        raise ValueError(f"one cell of {listing.chapter}.ipynb must define {listing.name}, got {len(sources)}")
+        raise ValueError(
+            f"one cell of book/{path.name} must define {listing.name}, got {len(sources)}; restore that class, "
+            "since readers' drafts are stored under its name"
+        )
     return sources[0]
 
 
@@ -92,23 +95,42 @@ def build_payload(listing):
     }
 
 
-def find_definition(listing):
-    """Return the file and the line that name a listing, as Sphinx writes a location, or None if they aren't found."""
-    for path in sorted((BOOK / "src").rglob("*listings.py")):
-        for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), start=1):
-            if f'name="{listing.name}"' in line:
-                return f"{path}:{number}"
-    return None
+def find_definition(listing, suggestion=None):
+    """Return the file and the line that name a listing or one of its suggested edits, as ``path:line``."""
+    for path in sorted((BOOK / "src").rglob("*.py")):
+        text = path.read_text(encoding="utf-8")
+        position = text.find(f'name="{listing.name}"')
+        if position >= 0:
+            if suggestion:
+                position = max(position, text.find(f'"{suggestion.name}"', position))
+            line = text.count("\n", 0, position) + 1
+            return f"{path.relative_to(BOOK.parent)}:{line}"
+    return "book/src/consensus_book/catalog.py:1"
+
+
+def find_mismatches(listing):
+    """Yield the location and a description of each thing in a listing's definition that its chapter no longer has."""
+    try:
+        original = read_code(listing)
+    except ValueError as error:
+        yield find_definition(listing), str(error)
+        return
+    for suggestion in listing.suggestions:
+        try:
+            suggestion.apply(original)
+        except ValueError as error:
+            yield find_definition(listing, suggestion), str(error)
 
 
 def add_bundles(app):
     """Add the bundle of each listing that still matches its chapter, and warn about the others."""
     for name, listing in LISTINGS.items():
-        try:
-            payload = json.dumps(build_payload(listing), ensure_ascii=False, separators=(",", ":"))
-        except ValueError as error:
-            logger.warning(f"the listing {name} gets no Edit button: {error}", location=find_definition(listing))
+        mismatches = list(find_mismatches(listing))
+        for location, problem in mismatches:
+            logger.warning(f"the listing {name} gets no Edit button: {problem}", location=location)
+        if mismatches:
             continue
+        payload = json.dumps(build_payload(listing), ensure_ascii=False, separators=(",", ":"))
         app.config.widget_sources[f"listing_{name}"] = f'consensusLab.listing_{name} = {{"payload": {payload}}};\n'
 
 

@@ -68,7 +68,10 @@ class Suggestion:
         """Return the edited code, raising ValueError unless `old` occurs exactly once."""
         count = code.count(self.old)
         if count != 1:
-            raise ValueError(f"{self.old!r} must occur once in the listing, got {count} times; update the suggestion")
+            raise ValueError(
+                f"the suggested edit {self.name!r} replaces {self.old!r}, which must occur once in the listing, "
+                f"got {count} times; update the edit's old and new text"
+            )
         return code.replace(self.old, self.new)
 
 

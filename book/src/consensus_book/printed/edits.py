@@ -9,6 +9,7 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
+from consensus_lab import ProtocolError
 from consensus_lab.user_code import register_source
 
 _EDITED_SOURCES: dict[type, str] = {}
@@ -35,7 +36,7 @@ def edit(original: type, *replacements: tuple[str, str]) -> Callable[[type], Any
 
     Raises
     ------
-    ValueError
+    ProtocolError
         If the text to replace doesn't occur.
     """
 
@@ -44,7 +45,10 @@ def edit(original: type, *replacements: tuple[str, str]) -> Callable[[type], Any
         source = get_source(original).replace(f"class {original.__name__}(", f"class {name}(")
         for old, new in replacements:
             if old not in source:
-                raise ValueError(f"{old!r} must occur in the code that {name} edits, but doesn't; update the edit")
+                raise ProtocolError(
+                    f"{old!r} must occur in the code that {name} edits, but {original.__name__} lacks it; "
+                    f"update the @edit above {name} in {inspect.getfile(stub)}"
+                )
             source = source.replace(old, new)
 
         variant = _compile_class(name, source, stub.__module__)

@@ -5,6 +5,7 @@ names the `Misconception` behind it, whose narrated run the reader then watches.
 and has no runs. The questions themselves are in each chapter's ``questions.py``, and in ``chapters/posttest.py``.
 """
 
+import inspect
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -13,6 +14,14 @@ from typing import Any
 from consensus_lab import Run
 
 RED_AND_BLUE = {0: "red", 1: "blue"}
+
+
+def _find_caller() -> str:
+    """Return the file and the line of the innermost call from outside this module."""
+    frame = inspect.currentframe()
+    while frame and frame.f_globals is globals():
+        frame = frame.f_back
+    return f"{frame.f_code.co_filename}:{frame.f_lineno}" if frame else "its chapter's questions.py"
 
 
 class Illustration:
@@ -26,11 +35,17 @@ class Illustration:
         The key moments, as for `consensus_lab.widgets.Figure`.
     **options
         Passed to the figure. Unless `still` says otherwise, it rests on its last moment.
+
+    Attributes
+    ----------
+    location : str
+        The file and the line that create it, for error messages.
     """
 
     def __init__(self, make_run: Callable[[], Run], moments: Sequence[tuple[Any, ...]], **options: Any) -> None:
         self._make_run = make_run
         self.options: dict[str, Any] = {"moments": moments} | options
+        self.location = _find_caller()
 
     @cached_property
     def run(self) -> Run:
