@@ -1,14 +1,22 @@
-"""Storing a notebook keeps its author's work, and shows standard ipywidgets as they first appear."""
+"""Storing a notebook keeps its author's work, locates each mistake, and shows ipywidgets as they first appear."""
 
-import re
+from dataclasses import replace
 
 import nbformat
 import pytest
-from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
+from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook, new_output
 
+from book._extensions.book_listings import find_mismatches
+from consensus_book.catalog import LISTINGS
+from consensus_book.questions.question import Choice, Misconception, Question
+from consensus_book.questions.question_widgets import PredictionWidget
+from consensus_lab import ProtocolError, System, simulate
+from consensus_lab.protocols import MajorityVote
 from tests.subprocesses import run_nbval
 from tests.tools.small_book import PIXEL, build_page
-from tools.notebooks import is_normalized, normalize, store
+from tools.cache import ROOT
+from tools.notebook_text import iter_text
+from tools.notebooks import is_normalized, normalize, store, update
 
 IMPORTS = """
 import ipywidgets as w
@@ -84,10 +92,47 @@ def test_standard_widgets_are_stored_checked_and_built(tmp_path, capsys):
 
 
 @pytest.mark.ci
-def test_nbval_ignores_the_addresses_of_objects(tmp_path):
+@pytest.mark.parametrize(
+    ("code", "error", "has_traceback"),
+    [("System(None, 3)", "ProtocolError: ", False), ("1 / 0", "ZeroDivisionError: ", True)],
+)
+def test_failing_cell_is_named_and_its_file_is_unchanged(code, error, has_traceback, tmp_path):
     path = tmp_path / "index.ipynb"
-    nbformat.write(new_notebook(cells=[new_code_cell("from IPython.display import IFrame\nIFrame('a', 1, 1)")]), path)
-    store(path)
-    text, count = re.subn("at 0x[0-9a-f]+", "at 0x01AB", path.read_text(encoding="utf-8"))
-    path.write_text(text, encoding="utf-8")
-    assert count == 1 and run_nbval(path).returncode == 0
+    cells = [new_markdown_cell("# Title"), new_code_cell(f"# Mine\nfrom consensus_lab import System\n{code}")]
+    nbformat.write(new_notebook(cells=cells), path)
+    written = path.read_bytes()
+    (report,) = update(path)
+    assert report.startswith("Cell 2, which starts with '# Mine'") and code in report and error in report
+    assert ("Traceback" in report) == has_traceback and "nbclient" not in report
+    assert path.read_bytes() == written
+
+
+def test_edit_that_is_saved_while_the_notebook_runs_is_kept(tmp_path, monkeypatch):
+    path = tmp_path / "index.ipynb"
+    nbformat.write(new_notebook(), path)
+    edited = new_notebook(cells=[new_markdown_cell("New")])
+    monkeypatch.setattr("tools.notebooks.run", lambda *_, **__: nbformat.write(edited, path))
+    assert update(path) == ["It was saved while it ran, so these outputs may be out of date."]
+    assert nbformat.read(path, as_version=4) == edited
+
+
+def test_each_stale_suggestion_is_reported_at_its_own_line():
+    listing = LISTINGS["TieBreakVote"]  # the second in its file
+    stale = [replace(suggestion, old="reworded") for suggestion in listing.suggestions]
+    mismatches = find_mismatches(replace(listing, suggestions=stale))
+    for suggestion, (location, problem) in zip(stale, mismatches, strict=True):
+        file, line = location.split(":")
+        assert f'"{suggestion.name}"' in (ROOT / file).read_text("utf-8").splitlines()[int(line) - 1]
+        assert "'reworded'" in problem
+
+
+def test_stale_moment_of_a_misconception_names_its_file():
+    wrong = Misconception("a", "", lambda: simulate(System(MajorityVote, 1, {0: "red"})), [("B crashes", "")])
+    with pytest.raises(ProtocolError, match=r"(?s)nothing matches 'B crashes'.*test_authoring\.py:\d+"):
+        PredictionWidget(Question("q", "", (Choice("", wrong=wrong),), ""))
+
+
+def test_diff_has_only_sources_and_printed_output():
+    figure = new_output("display_data", {"text/plain": "Figure()", "text/html": "<div>", "image/png": PIXEL})
+    cell = new_code_cell("draw()", outputs=[new_output("stream", text="a\nb\n"), figure], metadata={"tags": ["tag"]})
+    assert list(iter_text(new_notebook(cells=[cell]))) == ["# %% code tag", "draw()", "| a", "| b", "| Figure()"]

@@ -1,4 +1,4 @@
-"""nbval compares what a compressed payload contains, since each implementation of zlib writes different bytes."""
+"""nbval ignores what differs between runs and machines, and says what to do about any other difference."""
 
 import base64
 import json
@@ -7,10 +7,57 @@ import zlib
 
 import nbformat
 import pytest
+from nbformat.v4 import new_code_cell, new_notebook, new_output
 
 from tests.subprocesses import run_nbval
-from tools.notebooks import BOOK
+from tools.notebooks import BOOK, store
 from tools.payloads import decompress_payloads
+
+CELLS = {
+    "stderr": "import os, sys\nprint(os.getpid(), file=sys.stderr)",
+    "semicolon": "1 + 1;",
+    "address": "from IPython.display import IFrame\nIFrame('a', 1, 1)",
+    "settings": "from matplotlib import rcParams\nrcParams['savefig.bbox'], os.environ['MPLBACKEND'], 'mine' in dir()",
+    "random": "import uuid\nuuid.uuid4()",
+    "tagged": "uuid.uuid4()",
+}
+
+
+@pytest.fixture(scope="module")
+def result(tmp_path_factory):
+    """Store a notebook under an author's personal settings. Check it, and one that Jupyter saved, without them."""
+    folder, home = tmp_path_factory.mktemp("nbval"), tmp_path_factory.mktemp("home")
+    (home / "matplotlibrc").write_text("savefig.bbox: tight")
+    (home / "ipython_config.py").write_text("c.InteractiveShellApp.exec_lines = ['mine = 1']")
+    (home / "profile_default").symlink_to(home)
+    path = folder / "stored.ipynb"
+    cells = [new_code_cell(source) for source in CELLS.values()]
+    cells[-1].metadata.tags = ["nbval-ignore-output"]
+    nbformat.write(new_notebook(cells=cells), path)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("MATPLOTLIBRC", str(home))
+        patch.setenv("MPLBACKEND", "pdf")
+        patch.setenv("IPYTHONDIR", str(home))
+        store(path)
+    text, count = re.subn("at 0x[0-9a-f]+", "at 0x01AB", path.read_text(encoding="utf-8"))
+    assert count == 1
+    path.write_text(text, encoding="utf-8")
+    saved = new_code_cell("print('full')", execution_count=7, outputs=[new_output("stream", text="<div>partial")])
+    nbformat.write(new_notebook(cells=[saved]), folder / "saved.ipynb")
+    return run_nbval(folder).stdout
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("name", CELLS)
+def test_nbval_fails_only_an_output_that_really_differs(name, result):
+    assert "2 failed, 5 passed" in result
+    assert (f"stored.ipynb::Cell {list(CELLS).index(name)}" in result) == (name == "random"), result
+
+
+@pytest.mark.ci
+def test_nbval_says_how_to_store_an_output_that_has_changed(result):
+    assert "UUID(" in result and "Run `make notebooks` to store" in result and "`nbval-ignore-output`" in result
+    assert "Run `make notebooks`: Jupyter has saved saved.ipynb" in result and "<div" not in result
 
 
 def pack(data, level):

@@ -3,6 +3,7 @@
 import base64
 import subprocess
 import sys
+from functools import cache
 
 import nbformat
 import pytest
@@ -15,6 +16,7 @@ from tools.notebooks import record_missing_stills
 from tools.stills import STILL, add_still, find_still, list_missing, list_pictured_outputs, remove_still, restore
 
 
+@cache
 def render(seed):
     run = simulate(System(MajorityVote, 3, {0: "red", 1: "blue"}), seed)
     figure = Figure(run, 'Ada\'s "vote" <b> &amp; \\1\n')

@@ -6,7 +6,6 @@ import nbformat
 import pytest
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
 
-from tests.subprocesses import run_nbval
 from tests.tools.checkout import Checkout
 from tools.notebooks import store
 
@@ -17,8 +16,8 @@ format: jb-book
 root: book/intro
 chapters:
   - file: book/ballots
-  - file: book/week4
-  - file: book/week5
+  - file: book/odd_notebook
+  - file: book/odd_markdown
 """
 PROSE = """
 # Week 4
@@ -45,8 +44,8 @@ kernelspec: {name: python3, display_name: Python 3}
 """
 
 
-def write_notebook(path, code, tags=()):
-    cells = [new_markdown_cell(PROSE), new_code_cell(code, metadata={"tags": list(tags)})]
+def write_notebook(path, code):
+    cells = [new_markdown_cell(PROSE), new_code_cell(code)]
     nbformat.write(new_notebook(cells=cells), path)
     return path
 
@@ -59,8 +58,8 @@ def checkout(tmp_path_factory):
     checkout.edit("_config.yml", "title: Consensus Lab", "title: Systems 101")
     (checkout.root / "_toc.yml").write_text(TOC)
     (book / "voting.ipynb").rename(book / "ballots.ipynb")
-    store(write_notebook(book / "week4.ipynb", WRITES_TO_STDERR))
-    (book / "week5.md").write_text(MARKDOWN_NOTEBOOK)
+    store(write_notebook(book / "odd_notebook.ipynb", WRITES_TO_STDERR))
+    (book / "odd_markdown.md").write_text(MARKDOWN_NOTEBOOK)
     return checkout
 
 
@@ -72,11 +71,11 @@ def output(checkout):
 @pytest.mark.parametrize(
     ("file", "problem"),
     [
-        ("week4.ipynb", "H1 to H3"),
-        ("week4.ipynb", "stderr"),
-        ("week4.ipynb", "mermaid"),
-        ("week4.ipynb", "references.bib"),
-        ("week5.md", "MyST Markdown notebook"),
+        ("odd_notebook.ipynb", "H1 to H3"),
+        ("odd_notebook.ipynb", "stderr"),
+        ("odd_notebook.ipynb", "mermaid"),
+        ("odd_notebook.ipynb", "references.bib"),
+        ("odd_markdown.md", "MyST Markdown notebook"),
         ("intro.ipynb", "paxos"),
         ("chapters/voting/listings.py", "book/voting.ipynb"),
         ("book/previews.yml", "voting"),
@@ -87,7 +86,7 @@ def test_build_names_the_file_and_goes_on(file, problem, output):
 
 
 def test_title_is_set_in_one_place(checkout, output):
-    html = (checkout.site / "book/week4.html").read_text(encoding="utf-8")
+    html = (checkout.site / "book/odd_notebook.html").read_text(encoding="utf-8")
     assert 'logo__title">Systems 101<' in html
     assert "> Systems 101</p>" in (checkout.site / "book/intro.html").read_text(encoding="utf-8")
     lite = json.loads((checkout.site / "lite/jupyter-lite.json").read_bytes())
@@ -105,27 +104,7 @@ def test_renamed_chapter_keeps_its_printed_classes(checkout):
 
 def test_cell_that_raises_fails_a_forgiving_build(tmp_path):
     checkout = Checkout(tmp_path)
-    (tmp_path / "_toc.yml").write_text("format: jb-book\nroot: book/intro\nchapters: [{file: book/week4}]\n")
-    write_notebook(tmp_path / "book/week4.ipynb", "1 / 0")
+    (tmp_path / "_toc.yml").write_text("format: jb-book\nroot: book/odd_notebook\n")
+    write_notebook(tmp_path / "book/odd_notebook.ipynb", "1 / 0")
     output = checkout.run("from tools.build import run_sphinx; run_sphinx()", status=1)
     assert "ZeroDivisionError" in output and "Traceback" not in output
-
-
-def test_nbval_ignores_standard_error(checkout):
-    assert run_nbval(checkout.root / "book/week4.ipynb").returncode == 0
-
-
-def test_nbval_honors_a_final_semicolon(tmp_path):
-    path = write_notebook(tmp_path / "index.ipynb", "1 + 1;")
-    store(path)
-    assert run_nbval(path).returncode == 0
-
-
-def test_nbval_names_the_tag_for_an_output_that_always_differs(tmp_path):
-    path = tmp_path / "index.ipynb"
-    code = "import uuid\nuuid.uuid4()"
-    store(write_notebook(path, code))
-    result = run_nbval(path)
-    assert result.returncode == 1 and "`nbval-ignore-output`" in result.stdout
-    store(write_notebook(path, code, tags=["nbval-ignore-output"]))
-    assert run_nbval(path).returncode == 0
