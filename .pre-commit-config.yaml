@@ -4,9 +4,10 @@ repos:
     hooks:
       - id: ruff-check
         name: ruff check
-        entry: .venv/bin/ruff check --force-exclude
+        entry: .venv/bin/ruff check
         language: system
         types_or: [python, jupyter]
+        pass_filenames: false  # Ruff would check a page that house_style.toml doesn't list.
       - id: ruff-format
         name: ruff format
         entry: .venv/bin/ruff format --force-exclude

@@ -16,13 +16,15 @@ def test_mentioned_paths_exist(document):
     # What Git ignores is generated, so a new clone doesn't have it.
     generated = tuple(line.strip("/") for line in (ROOT / ".gitignore").read_text(encoding="utf-8").split())
     sources = [path for path in paths if not path.startswith(generated)]
-    assert [path for path in sources if not any((base / path).exists() for base in BASE_DIRS)] == []
+    missing = [path for path in sources if not any((base / path).exists() for base in BASE_DIRS)]
+    assert not missing, f"{document.name} mentions {missing}, which must exist; update or remove each mention"
 
 
 @pytest.mark.parametrize("document", [ROOT / "README.md", *DOCUMENTS], ids=lambda path: path.name)
 def test_relative_links_resolve(document):
     links = re.findall(r"\]\(([^)#:]+)\)", document.read_text(encoding="utf-8"))
-    assert [path for path in links if not (document.parent / path).exists()] == []
+    missing = [path for path in links if not (document.parent / path).exists()]
+    assert not missing, f"{document.name} links to {missing}, which must exist; update or remove each link"
 
 
 def test_tests_named_in_the_architecture_overview_exist():

@@ -9,7 +9,8 @@ import grimp
 import nbformat
 import pytest
 
-from tools.notebooks import BOOK, NOTEBOOKS
+from tests.house_style import HOUSE_NOTEBOOKS
+from tools.notebooks import BOOK
 
 PUBLIC_MODULE = re.compile(
     r"consensus_(lab|book)(\.\w+|\.protocols\.(voting|paxos|replication|raft)|\.protocols\.raft_extensions|\.chapters\..+)?"
@@ -44,19 +45,20 @@ def test_exports_exist_and_do_not_shadow_submodules(graph):
             assert f"{name}.{export}" not in graph.modules
 
 
-@pytest.mark.parametrize("path", NOTEBOOKS, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", HOUSE_NOTEBOOKS, ids=lambda path: path.stem)
 def test_book_imports_only_public_names(path):
     cells = [cell.source for cell in nbformat.read(path, as_version=4).cells if cell.cell_type == "code"]
     code = re.sub(r"^[%!]", "#", "\n".join(cells), flags=re.MULTILINE)
+    advice = f"{path.name} must use only public names; import them from a package whose __all__ has them"
     for node in ast.walk(ast.parse(code)):
         if isinstance(node, ast.ImportFrom) and node.module.startswith("consensus_"):
-            assert PUBLIC_MODULE.fullmatch(node.module)
+            assert PUBLIC_MODULE.fullmatch(node.module), advice
             names = {alias.name for alias in node.names}
             if node.module == "consensus_lab" and "protocols" in names:  # check the names used through it instead
                 names.remove("protocols")
                 used = set(re.findall(r"(?<![.\w])protocols\.(\w+)", code))
-                assert used <= set(importlib.import_module("consensus_lab.protocols").__all__)
-            assert names <= set(importlib.import_module(node.module).__all__)
+                assert used <= set(importlib.import_module("consensus_lab.protocols").__all__), advice
+            assert names <= set(importlib.import_module(node.module).__all__), advice
 
 
 def find_private_uses(code):

@@ -15,7 +15,7 @@ PROPOSALS = {0: "red", 1: "blue"}
 
 def load_paxos(old="", new=""):
     """Return the chapter's Paxos class, optionally with one edit."""
-    assert old in LISTING
+    assert old in LISTING, f"this test quotes {old!r}, which {CHAPTER.name} no longer has; update the quotation"
     namespace = {"__name__": "__main__"}
     exec(f"{CELLS[0]}\n{CELLS[1]}\n{LISTING.replace(old, new)}", namespace)
     return namespace["Paxos"]

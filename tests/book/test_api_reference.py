@@ -113,14 +113,18 @@ def test_action_fails_its_handler_with_a_documented_error(action, arguments):
 @pytest.mark.parametrize("suffix", SUFFIXES)
 def test_exports_are_documented(suffix):
     package, documented = import_module(f"consensus_lab{suffix}"), list(find_documented_objects())
-    assert [name for name in package.__all__ if getattr(package, name) not in documented] == []
+    assert [name for name in package.__all__ if getattr(package, name) not in documented] == [], (
+        "list each public name on a page in book/reference/api/"
+    )
 
 
 @pytest.mark.parametrize("suffix", ["", ".paxos", ".raft", ".voting"])
 def test_protocols_and_their_messages_are_listed(suffix):
     page = (BOOK / "reference" / "api" / "protocols.md").read_text(encoding="utf-8")
     listed = re.findall(r"(?::: |`)(\w+)", page)
-    assert set(import_module(f"consensus_lab.protocols{suffix}").__all__) <= set(listed)
+    assert set(import_module(f"consensus_lab.protocols{suffix}").__all__) <= set(listed), (
+        "list each protocol and message in book/reference/api/protocols.md"
+    )
 
 
 @pytest.mark.ci

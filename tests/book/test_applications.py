@@ -30,7 +30,7 @@ class Chapter:
         """Return the lines that a cell prints after each (old, new) edit."""
         source = self.sources[cell]
         for old, new in edits:
-            assert old in source
+            assert old in source, f"this test quotes {old!r}, which the cell {cell} no longer has; update the quotation"
             source = source.replace(old, new)
         with redirect_stdout(StringIO()) as output:
             run_cell(source, cell, vars(self.variables))

@@ -36,13 +36,19 @@ def run_figure_cell(cell, namespace):
     return namespace.get("figure")
 
 
+def find_cell(page, cells, text):
+    indexes = [index for index, cell in enumerate(cells) if text in cell.source]
+    assert indexes, f"this test quotes {text!r}, which book/{page}.ipynb no longer has; update the quotation"
+    return indexes[0]
+
+
 def draw(page, title, *edits):
     """Return the figure whose cell contains `title`, after each (old, new) edit of it or of the cells that it needs."""
     cells = list_code_cells(page)
-    index = next(i for i, cell in enumerate(cells) if title in cell.source)
+    index = find_cell(page, cells, title)
     cells, namespace = [*find_dependencies(cells[index].source, cells[:index]), cells[index]], {"__name__": "__main__"}
     for old, new in edits:
-        cell = next(cell for cell in reversed(cells) if old in cell.source)
+        cell = cells[-1 - find_cell(page, reversed(cells), old)]
         cell.source = cell.source.replace(old, new, 1)
     return [run_figure_cell(cell, namespace) for cell in cells][-1]
 
@@ -62,7 +68,9 @@ def assert_has_only_automatic_captions(figure):
 def test_package_has_the_printed_cells_and_captions():
     copies = {path.stem: read_printed(path.stem) for path in PRINTED.glob("*.txt")}
     assert copies == collect_cells(), "run `make notebooks`"
-    assert all(copies[name] == f"{read_code(listing)}\n" for name, listing in LISTINGS.items())
+    assert all(copies[name] == f"{read_code(listing)}\n" for name, listing in LISTINGS.items()), (
+        "a listing's cell must define its class last, and must not start or end with a blank line"
+    )
     assert NARRATION_FILE.read_text(encoding="utf-8") == collect_narration(), "run `make notebooks`"
 
 
@@ -72,8 +80,11 @@ def test_every_figure_is_stored_with_its_narration(page):
         if cell.id == "replication-bank":  # Readers copy and edit this figure, so its captions are automatic.
             continue
         for figure in read_payloads([cell], "figure"):
-            assert not figure["about"] and "narration" in cell.outputs[-1].metadata, "import ChapterFigure as Figure"
-            assert "assert " not in cell.source
+            name = f"{figure['entries'][0]['title']!r} in book/{page}.ipynb"
+            assert not figure["about"] and "narration" in cell.outputs[-1].metadata, (
+                f"{name} must have its own captions; import ChapterFigure as Figure, and pass moments"
+            )
+            assert "assert " not in cell.source, f"move the assertions of {name} to a cell with the tag remove-cell"
 
 
 @pytest.mark.slow

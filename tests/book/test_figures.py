@@ -21,7 +21,10 @@ def test_figure_has_a_cliffhanger_exactly_if_it_is_under_a_prediction(page):
             is_below_prediction = True
         for figure in read_payloads([cell], "figure"):
             title = figure["entries"][0]["title"]
-            assert (figure["cliffhanger"] is not None) == is_below_prediction, title
+            assert (figure["cliffhanger"] is not None) == is_below_prediction, (
+                f"{title!r} in book/{page}.ipynb must have a cliffhanger exactly if a Predict is above it in its "
+                f"section; {'add' if is_below_prediction else 'remove'} that option, and run `make notebooks`"
+            )
 
 
 def test_voter_is_seen_to_take_the_first_request_and_ignore_the_second():
@@ -44,7 +47,7 @@ def test_experiment_is_not_titled_with_a_class_name(page):
         if any(read_payloads([cell], "experiment")):
             description = cell.outputs[-1].data["text/plain"]
             for title, protocol in re.findall(r"Figure\((?:'(.*)': )?(\w+),", description):
-                assert title not in ("", protocol)
+                assert title not in ("", protocol), f"give the Figure of {protocol} in book/{page}.ipynb a title"
 
 
 def test_tie_break_rests_where_it_has_worked():

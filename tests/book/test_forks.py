@@ -6,10 +6,10 @@ import nbformat
 import pytest
 
 from tests.book.variables import read_payloads
+from tests.house_style import HOUSE_NOTEBOOKS
 from tests.pyodide import run_in_pyodide
-from tools.notebooks import NOTEBOOKS
 
-FIGURE_NOTEBOOKS = [path for path in NOTEBOOKS if r"data-widget=\"figure" in path.read_text(encoding="utf-8")]
+FIGURE_NOTEBOOKS = [path for path in HOUSE_NOTEBOOKS if r"data-widget=\"figure" in path.read_text("utf-8")]
 # One Pyodide serves all the pages. It imports the packages anew for each, so that no page sees another's classes.
 REPLAY = """
 import importlib, json, sys
@@ -34,7 +34,8 @@ def test_figures_replay_in_pyodide(folder):
     notebooks = {path.stem: nbformat.read(path, as_version=4) for path in FIGURE_NOTEBOOKS if path.parent == folder}
     pages = {name: [*read_payloads(notebook.cells, "figure")] for name, notebook in notebooks.items()}
     assert all(pages.values())
-    assert run_in_pyodide(f"PAGES = {json.dumps(pages)!r}{REPLAY}") == ""
+    errors = run_in_pyodide(f"PAGES = {json.dumps(pages)!r}{REPLAY}")
+    assert not errors, f"a figure's classes must be in its notebook or in either package; move these there:\n{errors}"
 
 
 def list_missing_choices(scene):

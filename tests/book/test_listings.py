@@ -1,11 +1,12 @@
 """A class that a chapter lists has the same fields and handlers as the library's, which other figures run."""
 
 import ast
+import difflib
 import inspect
+import os
 import re
 import textwrap
 
-import nbformat
 import pytest
 
 from consensus_book import catalog
@@ -15,7 +16,6 @@ from consensus_lab import protocols
 from consensus_lab.protocols import voting
 from consensus_lab.protocols.voting.rotating import Adopt, Adopted, Decision, Estimate, InRound
 from tests.book.variables import find_globals, read_cells, read_payloads
-from tools.notebooks import BOOK
 from tools.printed import CHAPTERS
 
 LISTINGS = {  # page -> the library's versions of the classes that it lists
@@ -30,12 +30,23 @@ COLLAPSED_CODE = re.compile(r"```python\n([^`]*)```\s*</details>")
 
 def find_listing(page, name):
     """Return the syntax tree of the class that a page lists under a name."""
-    cells = nbformat.read(BOOK / f"{page}.ipynb", as_version=4).cells
+    cells = read_cells(page)
     sources = [cell.source for cell in cells if cell.cell_type == "code"]
     sources += [code for cell in cells for code in COLLAPSED_CODE.findall(cell.source)]
     statements = [item for source in sources for item in ast.parse(source).body]
-    (listing,) = [item for item in statements if isinstance(item, ast.ClassDef) and item.name == name]
-    return listing
+    listings = [item for item in statements if isinstance(item, ast.ClassDef) and item.name == name]
+    assert len(listings) == 1, f"book/{page}.ipynb must define {name} once; restore it, or update LISTINGS in this file"
+    return listings[0]
+
+
+def assert_same_code(page, listed, original, lines):
+    """Compare a page's lines with those of `original`, which is a class or a method, and fail with a diff."""
+    page_file, file = f"book/{page}.ipynb", os.path.relpath(inspect.getfile(original))
+    if diff := "\n".join(difflib.unified_diff(lines, listed, file, page_file, lineterm="")):
+        raise AssertionError(
+            f"{original.__qualname__} must have the same code in {page_file} and in {file}; make the same edit in "
+            f"both, and run `make notebooks` for the other pages that show it\n{diff}"
+        )
 
 
 def read_visible_text(page, end=None):
@@ -75,16 +86,19 @@ def normalize(tree):
 @pytest.mark.parametrize(("page", "cls"), [(page, cls) for page, classes in LISTINGS.items() for cls in classes])
 def test_listing_matches_library(page, cls):
     (library,) = ast.parse(textwrap.dedent(inspect.getsource(cls))).body
-    assert normalize(find_listing(page, cls.__name__)) == normalize(library)
+    assert_same_code(page, normalize(find_listing(page, cls.__name__)), cls, normalize(library))
 
 
 def test_printed_methods_match_raft():
     (excerpt,) = re.findall(r"```python\n(.*?)```", read_visible_text("raft_rules"), re.DOTALL)
-    assert textwrap.indent(excerpt, " " * 8) in inspect.getsource(protocols.Raft)
+    assert textwrap.indent(excerpt, " " * 8) in inspect.getsource(protocols.Raft), (
+        f"the excerpt in book/raft_rules.ipynb must be in {inspect.getfile(protocols.Raft)}; make the same edit in both"
+    )
     for method in (*find_listing("raft_rules", "Voter").body, *find_listing("raft_rules", "Follower").body):
-        (library,) = ast.parse(textwrap.dedent(inspect.getsource(getattr(protocols.Raft, method.name)))).body
+        original = getattr(protocols.Raft, method.name)
+        (library,) = ast.parse(textwrap.dedent(inspect.getsource(original))).body
         del library.body[: bool(ast.get_docstring(library))]
-        assert ast.unparse(method) == ast.unparse(library)
+        assert_same_code("raft_rules", ast.unparse(method).splitlines(), original, ast.unparse(library).splitlines())
 
 
 def test_code_strips_quote_only_lines_that_the_reader_has_met():
@@ -100,12 +114,16 @@ def test_code_strips_quote_only_lines_that_the_reader_has_met():
         for line in list_quoted_lines(figure)
     }
     assert quoted
-    assert not {(page, line) for page, i, line in quoted if squeeze(line) not in squeeze(read_visible_text(page, i))}
+    unmet = {(page, line) for page, i, line in quoted if squeeze(line) not in squeeze(read_visible_text(page, i))}
+    assert not unmet, (
+        f"a figure must quote only code that its page has shown, got {sorted(unmet)}; if you edited a listing, make "
+        "the same edit in the class that the figure runs, and run `make notebooks`; otherwise pass code=False"
+    )
 
 
 @pytest.mark.parametrize("page", CHAPTERS)
 def test_every_protocol_is_editable_and_later_cells_use_it(page):
-    cells = [cell for cell in nbformat.read(BOOK / f"{page}.ipynb", as_version=4).cells if cell.cell_type == "code"]
+    cells = [cell for cell in read_cells(page) if cell.cell_type == "code"]
     node_classes, listed = {"Node", "Raft"}, set()
     for index, cell in enumerate(cells):
         for item in [] if cell.metadata.get("tags") else ast.parse(cell.source).body:
@@ -118,4 +136,6 @@ def test_every_protocol_is_editable_and_later_cells_use_it(page):
                         f"later cells must use the page's own {item.name}, but cell [{later.execution_count}] "
                         "replaces it; remove that import or definition"
                     )
-    assert listed == {name for name, listing in catalog.LISTINGS.items() if listing.chapter == page}
+    assert listed == {name for name, listing in catalog.LISTINGS.items() if listing.chapter == page}, (
+        f"each protocol in book/{page}.ipynb must have a Listing; add or remove one in the chapter's listings.py"
+    )

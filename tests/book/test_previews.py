@@ -7,24 +7,25 @@ from bs4 import BeautifulSoup
 from PIL import Image
 
 from book._extensions.book_previews import PREVIEWS, find_preview
-from tests.book.variables import read_cells, read_payloads
-from tools.cache import ROOT
+from tools.notebooks import BOOK, find_preview_problems
 
-FOLDER = ROOT / "book" / "_static" / "previews"
+FOLDER = BOOK / "_static" / "previews"
 MAX_BYTES = 40_000
 ADVICE = "run `make pictures`"
 
 
 @pytest.mark.parametrize("name", PREVIEWS)
 def test_preview_names_a_step_of_a_figure_and_has_a_card(name):
-    preview = PREVIEWS[name]
-    figures = {payload["entries"][0]["title"]: payload for payload in read_payloads(read_cells(name), "figure")}
-    assert 1 <= preview["step"] <= len(figures[preview["figure"]]["moments"][0][0])
+    assert (BOOK / f"{name}.ipynb").exists(), f"book/{name}.ipynb is missing; update or delete it in book/previews.yml"
+    assert list(find_preview_problems(BOOK / f"{name}.ipynb")) == []
+    assert (FOLDER / f"{name}-card.png").exists(), ADVICE
     assert Image.open(FOLDER / f"{name}-card.png").size == (1200, 630), ADVICE
 
 
 def test_pictures_are_small():
-    assert [path.name for path in FOLDER.iterdir() if path.stat().st_size > MAX_BYTES] == []
+    assert [path.name for path in FOLDER.iterdir() if path.stat().st_size > MAX_BYTES] == [], (
+        "choose a simpler figure or step in book/previews.yml, and run `make pictures`"
+    )
 
 
 def test_page_has_its_own_preview_or_its_chapter_s_or_the_front_page_s():

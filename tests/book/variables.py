@@ -1,21 +1,28 @@
 """Access to what the book's notebooks compute, without running them again in full."""
 
+import os
 import re
 import symtable
 from types import SimpleNamespace
 
 import nbformat
+import pytest
 
+from tests.house_style import HOUSE_NOTEBOOKS
 from tools.cells import run_cell
-from tools.notebooks import BOOK, NOTEBOOKS
+from tools.notebooks import BOOK
 from tools.payloads import iter_widgets
 
-PAGES = [path.relative_to(BOOK).with_suffix("").as_posix() for path in NOTEBOOKS]
+PAGES = [path.relative_to(BOOK).with_suffix("").as_posix() for path in HOUSE_NOTEBOOKS]
 EXERCISE = re.compile(r'^Exercise\("(\w+)"\)$', re.MULTILINE)
 WIDGETS = "Exercise", "Experiment", "Figure", "Predict"
 
 
 def read_cells(page):
+    if not (BOOK / f"{page}.ipynb").exists():
+        test = os.environ.get("PYTEST_CURRENT_TEST", "the test").partition(" (")[0]
+        fix = f"if you renamed the page, update its name in {test}, and if you removed it, delete that test"
+        pytest.fail(f"book/{page}.ipynb is missing; {fix}", pytrace=False)
     return nbformat.read(BOOK / f"{page}.ipynb", as_version=4).cells
 
 

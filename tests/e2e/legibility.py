@@ -4,6 +4,7 @@ import json
 
 from tests.browser import ROOT, load_page
 from tests.e2e.figures import seek
+from tests.house_style import HOUSE_NOTEBOOKS
 
 MIN_FONT_SIZE = 11  # pixels
 VIEWPORT_HEIGHT = 1100  # Hit testing needs the whole figure on the screen, clear of the page's header.
@@ -108,7 +109,7 @@ def list_pages(*widgets):
     """Return the notebooks that call any of some widgets, such as ``"Figure"``."""
     return [
         path.relative_to(ROOT / "book").with_suffix("").as_posix()
-        for path in sorted((ROOT / "book").rglob("*.ipynb"))
+        for path in HOUSE_NOTEBOOKS
         if any(f"{widget}(" in _read_code(path) for widget in widgets)
     ]
 

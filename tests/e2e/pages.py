@@ -1,20 +1,14 @@
-"""The pages of the built book."""
+"""The pages of the built book that the tests check."""
 
-from pathlib import Path
-
-import yaml
-
-ROOT = Path(__file__).resolve().parent.parent.parent
+from tests.house_style import DOCUMENTS, HOUSE_PAGES
 
 
 def list_documents():
-    contents = yaml.safe_load((ROOT / "_toc.yml").read_text(encoding="utf-8"))
-    chapters = [chapter for part in contents["parts"] for chapter in part["chapters"]]
-    return [contents["root"], *(page["file"] for c in chapters for page in (c, *c.get("sections", ())))]
+    return DOCUMENTS
 
 
 WIDGET_PAGES = [
     f"{document}.html"
-    for document in list_documents()
-    if (notebook := ROOT / f"{document}.ipynb").exists() and "data-widget=" in notebook.read_text(encoding="utf-8")
+    for document, path in zip(DOCUMENTS, HOUSE_PAGES)
+    if path.suffix == ".ipynb" and "data-widget=" in path.read_text(encoding="utf-8")
 ]

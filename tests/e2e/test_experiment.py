@@ -8,10 +8,13 @@ from playwright.sync_api import expect
 from tests.book.variables import evaluate
 from tests.browser import load_page, scroll_to_widget
 from tests.e2e.legibility import VIEWPORT_HEIGHT, find_defects, visit_moments
-from tools.notebooks import BOOK, NOTEBOOKS
+from tests.house_style import HOUSE_NOTEBOOKS
+from tools.notebooks import BOOK
 
 PAGES = [
-    path.relative_to(BOOK).with_suffix("") for path in NOTEBOOKS if "# Figure: the plot of" in path.read_text("utf-8")
+    path.relative_to(BOOK).with_suffix("")
+    for path in HOUSE_NOTEBOOKS
+    if "# Figure: the plot of" in path.read_text("utf-8")
 ]
 
 

@@ -211,11 +211,11 @@ def test_internal_links_resolve(name, book, links):
         fragment = unquote(parts.fragment)
         if not path.is_file() or (path in links and fragment not in links[path].anchors):
             broken_links.append(target)
-    assert broken_links == []
+    assert broken_links == [], f"update or remove these links in the source of {name}"
 
 
 @every_page
 def test_pictures_have_alternative_text(name, book, links):
     # The logo is decorative.
     pictures = [image for image in links[book / name].images if "logo__image" not in image.get("class", "")]
-    assert [image["src"][:80] for image in pictures if not image.get("alt", "").strip()] == []
+    assert [image["src"][:80] for image in pictures if not image.get("alt", "").strip()] == [], "add alt text"

@@ -8,6 +8,7 @@ from consensus_lab.widgets import Figure
 from tests.browser import load_page, serve_directory
 from tests.e2e.editor import check, enter_code
 from tests.e2e.figures import SPLIT
+from tests.house_style import DOCUMENTS
 from tests.tools.small_book import build_page
 from tools.notebooks import METADATA
 from tools.serve import Handler
@@ -56,7 +57,7 @@ def other_origin(tmp_path):
 
 
 def test_policy_comes_before_every_script_and_style(book):
-    pages = [*book.glob("*.html"), *(book / "book").rglob("*.html")]
+    pages = [*book.glob("*.html"), *(book / f"{document}.html" for document in DOCUMENTS)]
     assert len(pages) > 30
     for path in pages:
         before, *after = path.read_text(encoding="utf-8").split('<meta http-equiv="Content-Security-Policy"')

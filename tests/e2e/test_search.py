@@ -5,6 +5,8 @@ from urllib.parse import quote
 import pytest
 from playwright.sync_api import expect
 
+from tests.house_style import DOCUMENTS
+
 SEARCHES = {  # query -> how the first result's link ends, and words from its excerpt
     "does paxos violate flp": ("paxos.html#does-paxos-violate-flp", "violate FLP"),
     "why is paxos safe": ("paxos.html#why-paxos-is-safe", "safe"),
@@ -61,15 +63,18 @@ def search(page, site, query):
     results = page.locator("#search-results li")
     # Leaving earlier would abort the requests for excerpts. Results for the API's names have a description instead.
     expect(results.filter(has_not=page.locator("> .context, > span"))).to_have_count(0)
-    return results.first.locator("a").get_attribute("href"), results.first.locator(".context").inner_text()
+    links = page.locator(", ".join(f"a[href*='{document}.html']" for document in DOCUMENTS))
+    first = results.filter(has=links).first  # An author's own page may come before it.
+    return first.locator("a").get_attribute("href"), first.locator(".context").inner_text()
 
 
 @pytest.mark.parametrize("query", SEARCHES)
 def test_query_finds_its_section_first(query, site, new_page):
     ending, words = SEARCHES[query]
+    advice = f"if you edited, renamed or removed {ending}, update or delete {query!r} in tests/e2e/test_search.py"
+    assert any(f"{document}.html".endswith(ending.partition("#")[0]) for document in DOCUMENTS), advice
     link, excerpt = search(new_page(), site, query)
-    assert link.endswith(ending)
-    assert words.lower() in excerpt.lower()
+    assert link.endswith(ending) and words.lower() in excerpt.lower(), advice
 
 
 @pytest.mark.slow

@@ -10,7 +10,7 @@ from consensus_lab import System, simulate
 from consensus_lab.protocols import Coordinator, MajorityVote
 from consensus_lab.widgets import Figure
 from tests.browser import load_page, scroll_to_widget
-from tools.notebooks import NOTEBOOKS
+from tests.house_style import HOUSE_NOTEBOOKS
 from tools.screenshots import PICTURES, open_widget, record_still
 from tools.stills import find_still, list_pictured_outputs, remove_still
 
@@ -37,7 +37,7 @@ def test_games_are_recorded_in_the_positions_that_their_alt_text_describes(chrom
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", PICTURES)
 def test_each_kind_of_widget_gives_the_same_still_twice(kind, chromium):
-    outputs = (data for path in NOTEBOOKS for data in list_pictured_outputs(nbformat.read(path, as_version=4)))
+    outputs = (data for path in HOUSE_NOTEBOOKS for data in list_pictured_outputs(nbformat.read(path, as_version=4)))
     if kind == "outcome":  # No page of the book stores one.
         data, _ = OutcomeView(CATALOG["off_by_one"].check(Coordinator))._repr_mimebundle_()
         outputs = [data]

@@ -11,6 +11,7 @@ from book_lite import fix_launch_button
 
 from consensus_book.printed.narration import RUN_CHANGED
 from tests.browser import POLL_INTERVAL_MS, page_factory
+from tests.house_style import DOCUMENTS
 from tests.jupyterlab.chapter import (
     NOTEBOOK,
     explore,
@@ -30,9 +31,14 @@ EDITION = compute_edition()
 
 
 def test_bundled_notebooks_match_launch_links(book):
-    pages = sorted(path.relative_to(book).with_suffix("") for path in (book / "book").rglob("*.html"))
+    pages = DOCUMENTS
     chapters = [page for page in pages if (book / "lite/files" / f"{page}-{EDITION}.ipynb").exists()]
     assert chapters and chapters == [page for page in pages if has_lite_link(book, page)]
+
+
+def list_lite_pages(book):
+    names = [name for document in DOCUMENTS for name in (f"{document}-{EDITION}.ipynb", f"{document}.md")]
+    return [path for name in names if (path := book / "lite/files" / name).exists()]
 
 
 def has_lite_link(book, page):
@@ -54,14 +60,14 @@ def test_launch_button_is_relative_or_removed(ready, monkeypatch):
 
 
 def test_links_lead_to_the_same_edition(book):
-    pages = [path for path in (book / "lite/files").rglob("*") if path.suffix in (".ipynb", ".md")]
+    pages = list_lite_pages(book)
     pattern = re.compile(r"""(?:\]\(|\]: |href=\\?["'])([^:()\s]+\.ipynb)""")
     targets = [page.parent / link for page in pages for link in pattern.findall(page.read_text(encoding="utf-8"))]
     assert len(targets) > 100 and [target for target in targets if not target.exists()] == []
 
 
 def test_pictures_are_beside_their_notebooks(book):
-    pages = (book / "lite/files").rglob("*.ipynb")
+    pages = list_lite_pages(book)
     pattern = re.compile(r"!\[[^]]*\]\(([\w./-]+)\)")
     targets = [page.parent / link for page in pages for link in pattern.findall(page.read_text(encoding="utf-8"))]
     assert targets and [target for target in targets if not target.exists()] == []

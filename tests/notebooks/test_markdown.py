@@ -1,6 +1,8 @@
 """The pages that a notebook reader sees need no Markdown extension, and the book still links them."""
 
+import os
 import re
+from functools import cache
 from unittest.mock import Mock, call, patch
 
 import nbformat
@@ -9,7 +11,8 @@ import pytest
 
 from book._extensions import book_links
 from book._extensions.book_links import convert_glossary, convert_links
-from tools.notebooks import BOOK, NOTEBOOKS
+from tests.house_style import HOUSE_NOTEBOOKS, HOUSE_PAGES
+from tools.cache import ROOT
 
 MYST = re.compile(
     r"""\{[\w:-]+\}`                # role
@@ -27,6 +30,7 @@ CODE = re.compile(r"^```\w*\n.*?^```$", re.MULTILINE | re.DOTALL)
 START = "> **To start, choose Run ▸ Run All Cells.**"
 
 
+@cache
 def read_markdown(path):
     """Return a page's Markdown, without its code blocks."""
     if path.suffix == ".md":
@@ -37,12 +41,13 @@ def read_markdown(path):
 
 def find_local_links(path):
     """Return the target and fragment of each link from a page to a file."""
-    links = re.findall(r"\]\((?!https?:)([^)#]*)#?([^)]*)\)", read_markdown(path))
+    prose = re.sub(r"`[^`\n]*`", "", read_markdown(path))
+    links = re.findall(r"\]\((?!https?:)([^)#]*)#?([^)]*)\)", prose)
     return [((path.parent / target).resolve() if target else path, fragment) for target, fragment in links]
 
 
-LINKED_PAGES = {target for path in NOTEBOOKS for target, _ in find_local_links(path) if target.suffix == ".md"}
-every_page = pytest.mark.parametrize("path", [*NOTEBOOKS, *sorted(LINKED_PAGES)], ids=lambda path: path.stem)
+LINKED = {target for path in HOUSE_NOTEBOOKS for target, _ in find_local_links(path)}
+READ_IN_JUPYTER = [path for path in HOUSE_PAGES if path.suffix == ".ipynb" or path in LINKED]
 
 
 @pytest.mark.parametrize(
@@ -53,26 +58,38 @@ def test_myst_is_recognized(text):
     assert MYST.search(CODE.sub("", f"Text\n\n{text}\n"))
 
 
-@every_page
+@pytest.mark.parametrize("path", READ_IN_JUPYTER, ids=lambda path: path.stem)
 def test_page_has_no_myst(path):
-    assert [match[0] for match in MYST.finditer(read_markdown(path))] == []
+    found = [match[0] for match in MYST.finditer(read_markdown(path))]
+    assert not found, f"JupyterLab can't show the MyST {found} in {path.relative_to(ROOT)}; write plain Markdown"
 
 
-@every_page
+@pytest.mark.parametrize("path", HOUSE_PAGES, ids=lambda path: path.stem)
 def test_links_work_in_jupyterlab(path):
+    problems = []
     for target, fragment in find_local_links(path):
-        assert target.is_file() and target.is_relative_to(BOOK.parent)
+        link = os.path.relpath(target, path.parent)
+        if not (target.is_file() and target.is_relative_to(ROOT)):
+            problems.append(f"links to {link}, which isn't a file of the repository; update or remove the link")
         # JupyterLab has no suggested edits, so such a link only opens the notebook. A browser test follows it.
-        if fragment and not fragment.startswith("edit="):
-            assert fragment in [title.replace(" ", "-") for title in re.findall(r"(?m)^#+ (.+)", read_markdown(target))]
+        elif fragment and not fragment.startswith("edit=") and path in READ_IN_JUPYTER:
+            headings = [title.replace(" ", "-") for title in re.findall(r"(?m)^#+ (.+)", read_markdown(target))]
+            if fragment not in headings:
+                problems.append(f"links to {link}#{fragment}, which isn't a heading; end the link in one of {headings}")
+    if problems:
+        pytest.fail("\n".join(f"{path.relative_to(ROOT)} {problem}" for problem in problems), pytrace=False)
 
 
-@pytest.mark.parametrize("path", NOTEBOOKS, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", HOUSE_NOTEBOOKS, ids=lambda path: path.stem)
 def test_notebook_says_what_to_run_and_shows_its_imports(path):
     cells = nbformat.read(path, as_version=4).cells
-    imports = next(cell for cell in cells if cell.cell_type == "code")
-    assert cells[1].source.startswith(START) and cells[1].metadata == {"tags": ["remove-cell"]}
-    assert "import " in imports.source and "jupyter" not in imports.metadata
+    imports = next((cell for cell in cells if cell.cell_type == "code"), None)
+    assert imports and "import " in imports.source and "jupyter" not in imports.metadata, (
+        f"the first code cell of {path.name} must have its imports; move them there, and expand the cell"
+    )
+    assert cells[1:] and cells[1].source.startswith(START) and cells[1].metadata == {"tags": ["remove-cell"]}, (
+        f"the second cell of {path.name} must start with {START!r}; add that, with only the tag remove-cell"
+    )
 
 
 @pytest.mark.parametrize(

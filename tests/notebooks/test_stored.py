@@ -5,24 +5,30 @@ import re
 import nbformat
 import pytest
 
-from tests.book.variables import read_payloads
-from tools.notebooks import NOTEBOOKS, find_problems
+from tests.house_style import HOUSE_NOTEBOOKS, LISTED
+from tools.cache import ROOT
+from tools.notebooks import find_problems
 from tools.payloads import iter_widgets
 from tools.stills import find_still
 
 TEXT_WIDGETS = "exercise", "outcome", "predict", "quiz"
 
-every_notebook = pytest.mark.parametrize("path", NOTEBOOKS, ids=lambda path: path.stem)
+every_notebook = pytest.mark.parametrize("path", HOUSE_NOTEBOOKS, ids=lambda path: path.stem)
+
+
+def test_house_style_lists_only_pages_that_exist():
+    missing = [name for name in LISTED if not (ROOT / name).is_file()]
+    assert not missing, f"house_style.toml must list existing pages, got {missing}; rename or delete each line"
 
 
 @every_notebook
 def test_is_normalized(path):
-    assert list(find_problems(path)) == [], "run `make notebooks`"
+    assert list(find_problems(path)) == [], f"run `make notebooks NOTEBOOKS={path.relative_to(ROOT)}`"
 
 
 @every_notebook
 def test_fits_the_default_upload_limit_of_nginx(path):
-    assert path.stat().st_size < 2**20, "many hubs refuse to save a notebook of over 1 MiB; split the page"
+    assert path.stat().st_size < 2**20, f"many hubs refuse to save a notebook of over 1 MiB; split {path.name}"
 
 
 @every_notebook
@@ -35,7 +41,7 @@ def test_every_figure_has_its_own_still(path):
                 is_measurement = kind == "experiment" and "measurements" in payload["frames"][0]
                 if kind not in TEXT_WIDGETS and not is_measurement and not find_still(html):
                     missing.append(cell.id)
-    assert missing == [], "run `make browser notebooks`"
+    assert missing == [], f"run `make browser notebooks NOTEBOOKS={path.relative_to(ROOT)}`"
 
 
 @every_notebook
@@ -54,13 +60,14 @@ def test_pictures_have_alternative_text(path):
             for picture in re.findall(r"<svg\b[^>]*>", html):
                 if "aria-label" not in picture and "aria-hidden" not in picture:
                     missing_alt.append(f"{cell.id}: {picture[:80]}")
-    assert missing_alt == []
+    assert missing_alt == [], f"give these pictures in {path.name} alt text, and run `make notebooks`"
 
 
 @every_notebook
 def test_collapsed_figure_is_named_by_its_first_line(path):
     for cell in nbformat.read(path, as_version=4).cells:
-        is_figure = any(any(read_payloads([cell], kind)) for kind in ("figure", "stage", "experiment"))
+        html = "".join(output.get("data", {}).get("text/html", "") for output in cell.get("outputs", ()))
+        is_figure = re.search('data-widget="(figure|stage|experiment)"', html)
         if is_figure and cell.metadata.get("jupyter", {}).get("source_hidden"):
             first_line, _, _ = cell.source.partition("\n")
             assert first_line.startswith("# Figure: "), (

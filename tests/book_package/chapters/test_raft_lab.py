@@ -231,7 +231,9 @@ def test_switches_are_grouped_under_the_rules_that_the_book_names():
     prose = " ".join(cell.source for cell in read_cells("raft_rules") if cell.cell_type == "markdown")
     groups = {VARIANTS[rule].group for rule in RULES}
     assert len(groups) == 6
-    assert all(f"**{group.lower()}**" in prose for group in groups)
+    assert [group for group in groups if f"**{group.lower()}**" not in prose] == [], (
+        "book/raft_rules.ipynb must name each group in bold; restore the name, or rename it in raft_lab/variants.py"
+    )
 
 
 def test_continued_run_is_bounded():

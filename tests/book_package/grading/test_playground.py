@@ -138,6 +138,7 @@ def test_only_the_correct_templates_pass(name):
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "old", "new", "violated"), [(name, *edit) for name in RULES for edit in RULES[name]])
 def test_template_fails_without_a_rule(name, old, new, violated):
+    assert old in read_template(name), f"the template {name} no longer has {old!r}; update RULES in this file"
     result = check_template(name, read_template(name).replace(old, new))
     assert result["kind"] == "violated" and violated in result["headline"]
 

@@ -1,19 +1,23 @@
 """The exercises' solutions pass their graders."""
 
+import re
+
 import pytest
 
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.submission import load_submission
-from tests.book.variables import PAGES, list_exercises
 from tests.book_package.grading.answers import check_code, grade, grade_protocol, read_solution
+from tools.notebooks import NOTEBOOKS
 
 QUICK = "hand_over", "single_coordinator", "paxos_acceptor", "raft_election", "pay_once"
 SOLUTIONS = [name if name in QUICK else pytest.param(name, marks=pytest.mark.ci) for name in CATALOG]
 
 
 def test_every_exercise_is_in_a_chapter_and_has_a_solution():
-    shown = {name for page in PAGES for name in list_exercises(page)}
-    assert shown == CATALOG.keys() and all(map(read_solution, CATALOG))
+    text = "".join(path.read_text(encoding="utf-8") for path in NOTEBOOKS)  # An author's own page counts too.
+    hidden = CATALOG.keys() - re.findall(r'"Exercise\(\\"(\w+)', text)
+    assert not hidden, f'no page shows {hidden}; add a cell with Exercise("name"), or remove it from its EXERCISES'
+    assert all(map(read_solution, CATALOG))
 
 
 @pytest.mark.parametrize("name", CATALOG)

@@ -74,4 +74,4 @@ def test_only_a_whole_name_makes_a_refusal(name, field, is_refusal):
 def test_reference_lists_the_names():
     page = (BOOK / "reference/api/widgets.md").read_text(encoding="utf-8")
     names = *REFUSAL_CLASSES, *CONSENT_FIELDS, *VOTE_FIELDS, *COMMIT_FIELDS, *ONE_NODE, *MANY_NODES
-    assert [name for name in names if f"`{name}`" not in page] == []
+    assert [name for name in names if f"`{name}`" not in page] == [], "list them in book/reference/api/widgets.md"

@@ -3,10 +3,10 @@
 import json
 from functools import cache
 
+import pytest
 from book_listings import build_payload, read_code
 
 from consensus_book.catalog import LISTINGS
-from consensus_book.grading.listing import Suggestion
 from consensus_book.worker import handle_request_json
 
 
@@ -21,7 +21,14 @@ def read_suggested_results(name):
 
 
 def edit_listing(name, old="", new=""):
-    return Suggestion("", "", old, new).apply(read_listing(name)) if old else read_listing(name)
+    code = read_listing(name)
+    if old and code.count(old) != 1:
+        pytest.fail(
+            f"{old!r} must occur once in {name} in book/{LISTINGS[name].chapter}.ipynb, got {code.count(old)} times; "
+            "update its quotation in the chapter's listings.py, or in tests/book_package/chapters/listings/",
+            pytrace=False,
+        )
+    return code.replace(old, new)
 
 
 def send(request):

@@ -41,7 +41,8 @@ def test_a_renamed_class_is_an_error_that_names_it(name):
 @every_listing
 def test_suggestions_are_short_questions_that_change_the_code(name):
     suggestions = LISTINGS[name].suggestions
-    assert 2 <= len(suggestions) <= 3
+    advice = f"in its listings.py, give {name} two or three suggestions, each a question of up to 60 characters"
+    assert 2 <= len(suggestions) <= 3, advice
     for suggestion in suggestions:
-        assert suggestion.question.endswith("?") and len(suggestion.question) <= 60
+        assert suggestion.question.endswith("?") and len(suggestion.question) <= 60, advice
         assert edit_listing(name, suggestion.old, suggestion.new) != read_listing(name)

@@ -17,7 +17,9 @@ def test_recorded_results_are_current(name):
 
 
 def test_only_listings_are_recorded():
-    assert {path.stem for path in RECORDED.iterdir()} == LISTINGS.keys()
+    assert {path.stem for path in RECORDED.iterdir()} == LISTINGS.keys(), (
+        "run `make notebooks` for a new listing, and delete a removed one's file from book/recorded/suggestions/"
+    )
 
 
 def test_changed_suggestion_does_not_show_the_old_result():

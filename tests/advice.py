@@ -1,0 +1,38 @@
+"""When a test of what a page says or does fails, name the page and the test's file, since one of them has to change."""
+
+import inspect
+import re
+
+import pytest
+
+from tests.house_style import DOCUMENTS, HOUSE_PAGES
+from tools.cache import ROOT
+
+FOLDERS = [ROOT / "tests" / name for name in ("book", "e2e", "jupyterlab")]
+
+
+def find_pages(text):
+    """Return the pages that some code or a test's ID names.
+
+    >>> [path.name for path in find_pages('test_x[references] goto(f"{site}/book/glossary.html")')]
+    ['glossary.md', 'references.md']
+    """
+    words = {word.removeprefix("book/") for word in re.findall(r'(?:["[-]|\}/)([\w/]+)(?=["\]-]|\.html|\.ipynb)', text)}
+    return [path for path, document in zip(HOUSE_PAGES, DOCUMENTS) if document.removeprefix("book/") in words]
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport(item):
+    report = yield
+    if not (report.failed and isinstance(item, pytest.Function) and item.path.parent in FOLDERS):
+        return report
+    # If the test names no page itself, then a fixture or a helper in its file may.
+    pages = find_pages(item.name + inspect.getsource(item.function)) or find_pages(item.path.read_text("utf-8"))
+    if pages:
+        names = " or ".join(str(path.relative_to(ROOT)) for path in pages)
+        advice = (
+            f"If you edited {names}, and the message above gives no fix: run `make notebooks`, and check that the "
+            f"page's claims are still true. Then update {item.originalname} in {item.path.relative_to(ROOT)} to match."
+        )
+        report.sections.append(("What to do", advice))
+    return report
