@@ -1,6 +1,6 @@
 """Copy the classes that the chapters print into ``consensus_book.printed``: ``python -m tools.printed``.
 
-The book's package is built from these copies and may not import while they are out of date, so this doesn't use it.
+The book's package is built from these copies and may not import while they are out of date, so this imports it last.
 """
 
 import re
@@ -8,6 +8,8 @@ import sys
 from pathlib import Path
 
 import nbformat
+
+from consensus_lab import ProtocolError
 
 BOOK = Path(__file__).resolve().parent.parent / "book"
 PRINTED = BOOK / "src" / "consensus_book" / "printed"
@@ -40,6 +42,10 @@ def main():
             path.unlink()
     for name, source in cells.items():
         (PRINTED / f"{name}.txt").write_text(source, encoding="utf-8")
+    try:
+        import consensus_book.widgets  # noqa: F401
+    except ProtocolError as error:  # A variant quotes text that its protocol no longer has.
+        sys.exit(f"No notebook can run: {error}")
 
 
 if __name__ == "__main__":
