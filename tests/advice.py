@@ -21,14 +21,20 @@ def find_pages(text):
     return [path for path, document in zip(HOUSE_PAGES, DOCUMENTS) if document.removeprefix("book/") in words]
 
 
+def read_test(item):
+    """Return a test's ID and source, and the source of the fixtures and helpers that it takes from its own file."""
+    names = [item.originalname, *item.fixturenames, *item.function.__code__.co_names]
+    values = [inspect.unwrap(vars(item.module).get(name)) for name in names]
+    own = [value for value in values if inspect.isfunction(value) and value.__module__ == item.module.__name__]
+    return "\n".join([item.name, *map(inspect.getsource, own)])
+
+
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport(item):
     report = yield
     if not (report.failed and isinstance(item, pytest.Function) and item.path.parent in FOLDERS):
         return report
-    # If the test names no page itself, then a fixture or a helper in its file may.
-    pages = find_pages(item.name + inspect.getsource(item.function)) or find_pages(item.path.read_text("utf-8"))
-    if pages:
+    if pages := find_pages(read_test(item)):
         names = " or ".join(str(path.relative_to(ROOT)) for path in pages)
         advice = (
             f"If you edited {names}, and the message above gives no fix: run `make notebooks`, and check that the "

@@ -212,6 +212,7 @@ def test_search_of_broken_paxos_shows_its_counterexample():
     listing = next(cell for cell in cells if cell.source.startswith("class Paxos("))
     search = next(cell for cell in cells if "explore(" in cell.source)
     run_cell(imports.source, imports.id, namespace)
+    find_cell("paxos", [listing], "max(reported)")
     run_cell(listing.source.replace("max(reported)", "min(reported)"), listing.id, namespace)
     run_cell(search.source.replace("\nexplore(", "\noutput = explore("), search.id, namespace)
     data, _ = namespace["output"]._repr_mimebundle_()

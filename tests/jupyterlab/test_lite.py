@@ -67,7 +67,7 @@ def test_links_lead_to_the_same_edition(book):
 
 
 def test_pictures_are_beside_their_notebooks(book):
-    pages = list_lite_pages(book)
+    pages = [page for page in list_lite_pages(book) if page.suffix == ".ipynb"]
     pattern = re.compile(r"!\[[^]]*\]\(([\w./-]+)\)")
     targets = [page.parent / link for page in pages for link in pattern.findall(page.read_text(encoding="utf-8"))]
     assert targets and [target for target in targets if not target.exists()] == []

@@ -142,7 +142,7 @@ def test_a_forgotten_promise_opens_at_the_restart():
 
 def test_renaming_a_field_does_not_count_as_a_different_behavior():
     original = read_listing("Paxos")
-    code = original.replace("max(reported)", "min(reported)").replace("promised", "highest")
+    code = edit_listing("Paxos", "max(reported)", "min(reported)").replace("promised", "highest")
     stage = send({"type": "check", "exercise": "Paxos", "code": code, "original": original})["check"]["stage"]
     assert stage["open"] == check_listing("Paxos", "max(reported)", "min(reported)")["stage"]["open"]
     assert stage["entries"][0]["fields"] == [None] * 3
