@@ -102,9 +102,12 @@ def test_renamed_chapter_keeps_its_printed_classes(checkout):
     assert (checkout.root / "book/src/consensus_book/printed/MajorityVote.txt").exists()
 
 
-def test_cell_that_raises_fails_a_forgiving_build(tmp_path):
-    checkout = Checkout(tmp_path)
-    (tmp_path / "_toc.yml").write_text("format: jb-book\nroot: book/odd_notebook\n")
-    write_notebook(tmp_path / "book/odd_notebook.ipynb", "1 / 0")
-    output = checkout.run("from tools.build import run_sphinx; run_sphinx()", status=1)
+def test_cell_that_raises_fails_a_forgiving_build(checkout):
+    path = checkout.root / "book/odd_notebook.ipynb"
+    stored = path.read_bytes()
+    write_notebook(path, "1 / 0")
+    try:
+        output = checkout.run("from tools.build import run_sphinx; run_sphinx()", status=1)
+    finally:
+        path.write_bytes(stored)
     assert "ZeroDivisionError" in output and "Traceback" not in output
