@@ -4,6 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.browser import load_page, page_factory
+from tests.house_style import DOCUMENTS
 
 SEARCHES = {  # query -> how the first result's link ends, and words from its excerpt
     "does paxos violate flp": ("paxos.html#does-paxos-violate-flp", "violate FLP"),
@@ -54,16 +55,12 @@ VOCABULARY = {  # query -> words from its definition
 }
 
 
-# Search again without loading the page again. Only the first result fetches its excerpt.
-SEARCH = """query => {
-    const fetchPage = (window.fetchPage ??= fetch);
-    window.fetch = url => {
-        window.fetch = () => new Promise(() => {});
-        return fetchPage(url);
-    };
-    document.querySelector("#search-results").replaceChildren();
-    Search.performSearch(query);
+# Each result fetches a page for its excerpt, so show only the best. An author's own page doesn't count.
+SHOW_BEST_RESULT = """documents => {
+    const listResults = Search._performSearch;
+    Search._performSearch = (...terms) => listResults(...terms).filter(([name]) => documents.includes(name)).slice(-1);
 }"""
+SEARCH = "query => { document.querySelector('#search-results').replaceChildren(); Search.performSearch(query); }"
 
 
 @pytest.fixture(scope="module")
@@ -81,15 +78,16 @@ def search(chromium, site):
     with page_factory(chromium) as new_page:
         page = new_page()
         load_page(page, f"{site}/search.html")
+        page.evaluate(SHOW_BEST_RESULT, DOCUMENTS)
         yield search
 
 
 @pytest.mark.parametrize("query", SEARCHES)
 def test_query_finds_its_section_first(query, search):
     ending, words = SEARCHES[query]
-    link, excerpt = search(query)
-    assert link.endswith(ending)
-    assert words.lower() in excerpt.lower()
+    advice = f"if you edited, renamed or removed {ending}, update or delete {query!r} in tests/e2e/test_search.py"
+    link, excerpt = search(query) or ("", "")
+    assert link.endswith(ending) and words.lower() in excerpt.lower(), advice
 
 
 @pytest.mark.slow
