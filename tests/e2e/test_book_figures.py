@@ -4,13 +4,13 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.book.variables import read_cells, read_payloads
-from tests.browser import load_page, scroll_to_widget
+from tests.browser import load_page, scroll_to_widget, slow
 from tests.e2e.figures import seek
 from tests.e2e.legibility import VIEWPORT_HEIGHT, find_defects, visit_moments
 from tests.e2e.sharing import explore
 
 
-@pytest.fixture(params=[(360, 640), (1366, 768)], ids=["phone", "laptop"])
+@pytest.fixture(params=[(360, 640), slow((1366, 768))], ids=["phone", "laptop"])
 def open_figure(site, new_page, request):
     """Return a function that opens a page of the book, and returns its figure with some title."""
 

@@ -9,7 +9,7 @@ from consensus_book.exercises import CATALOG
 from tests.book_package.challenges.raft_matrix import edit
 from tests.book_package.challenges.raft_mistakes import MISTAKES
 from tests.book_package.grading.answers import read_solution
-from tests.browser import scroll_to_widget
+from tests.browser import scroll_to_widget, slow
 from tests.e2e.editor import check, download_code, enter_code, find_exercise
 
 RAFT_STEPS = "raft_election", "raft_replication", "raft_commit", "write_raft"
@@ -85,7 +85,7 @@ def open_full_window(task):
     return dialog
 
 
-@pytest.mark.parametrize("width", [1280, pytest.param(1440, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("width", [1280, slow(1440)])
 def test_full_window_has_room_and_keeps_the_code_and_the_place(challenges, axe, width):
     challenges.set_viewport_size({"width": width, "height": 800})
     task = open_task(challenges, "write_raft")

@@ -9,7 +9,8 @@ from playwright.sync_api import expect
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS
 from consensus_lab.widgets.compression import pack, unpack
 from tests.book.variables import read_cells
-from tests.browser import load_page
+from tests.browser import load_page, slow
+from tests.e2e.figures import IS_INSIDE
 from tests.e2e.games import SLOW_PYTHON, busy_python, get_button, get_node
 from tests.e2e.harness import PYTHON
 from tools.payloads import iter_widgets
@@ -93,7 +94,7 @@ def fix(page, name):
     page.locator(f"[data-fix={name}]").click()
 
 
-@pytest.mark.parametrize(("width", "height"), [(390, 664), pytest.param(1366, 650, marks=pytest.mark.slow)])
+@pytest.mark.parametrize(("width", "height"), [(390, 664), slow(1366, 650)])
 def test_whole_game_fits_the_window_and_needs_no_python(site, new_page, width, height):
     page = new_page(width=width, height=height, reduced_motion="reduce", has_touch=True, save_data=False)
     load_page(page, f"{site}/book/intro.html")
@@ -347,3 +348,14 @@ def test_accessible_and_fits_viewport(derive, axe, options):
     page.locator(".cl-fig").wait_for()
     assert axe(page) == []
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
+
+
+@pytest.mark.parametrize("width", [1280, 700])
+def test_source_pane_shows_whole_lines(derive, width):
+    page = derive(width=width)
+    play(page, "C")
+    fix(page, "HalfIsEnough")
+    pane = page.locator(".cl-source")
+    assert pane.locator(".key").evaluate(IS_INSIDE)
+    top, height = pane.evaluate("pane => [pane.scrollTop, pane.clientHeight]")
+    assert top > 0 and top % 22 == height % 22 == 0  # the height of a line

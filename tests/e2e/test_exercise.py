@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 from consensus_book.exercises import CATALOG
 from consensus_book.widgets import Exercise, YourProtocol
 from tests.book_package.grading.answers import grade, read_solution
-from tests.browser import page_factory, scroll_to_widget
+from tests.browser import page_factory, scroll_to_widget, slow
 from tests.e2e.editor import (
     check,
     download_code,
@@ -300,7 +300,7 @@ def test_step_follows_a_widget_with_its_own_copy_of_the_bundle(page, harness_url
     assert download_code(later) == "# one"
 
 
-@pytest.mark.parametrize("name", ["off_by_one", "pay_once", "write_paxos"])
+@pytest.mark.parametrize("name", ["pay_once", slow("off_by_one"), slow("write_paxos")])
 def test_downloaded_answer_runs_by_itself(page, harness_url, name):
     open_widget(page, Exercise(name), harness_url, request="null")
     page.locator(".cm-content").wait_for()

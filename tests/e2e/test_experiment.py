@@ -6,11 +6,12 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.book.variables import evaluate
-from tests.browser import load_page, scroll_to_widget, stopped_clock
+from tests.browser import load_page, scroll_to_widget, stopped_clock, sweep
 from tests.e2e.legibility import VIEWPORT_HEIGHT, find_defects, visit_moments
 from tests.house_style import HOUSE_NOTEBOOKS
 from tools.notebooks import BOOK
 
+CHAPTERS = "consensus", "voting", "flp", "paxos", "replication"
 PAGES = [
     path.relative_to(BOOK).with_suffix("")
     for path in HOUSE_NOTEBOOKS
@@ -41,7 +42,7 @@ def drag(slider, fraction):
     slider.drag_to(slider, target_position={"x": 1 + fraction * (size["width"] - 2), "y": size["height"] / 2})
 
 
-@pytest.mark.parametrize("name", ["consensus", "voting", "flp", "paxos", "replication"])
+@pytest.mark.parametrize("name", sweep(CHAPTERS, "consensus"))
 def test_every_slider_shows_another_ending_and_waits_for_play(name, open_experiments):
     (experiment,) = open_experiments(name, ".cl-trial")
     figure, requests = experiment.locator(".cl-fig"), []
@@ -83,9 +84,7 @@ def test_animation_shows_the_run_of_its_setting(open_experiments):
     expect(experiment.get_by_role("button", name="Simulate from here")).to_have_count(0)  # That needs Python.
 
 
-@pytest.mark.parametrize(
-    "name", [PAGES[0], *(pytest.param(name, marks=pytest.mark.slow) for name in PAGES[1:])], ids=str
-)
+@pytest.mark.parametrize("name", sweep(PAGES, PAGES[0]), ids=str)
 def test_every_slider_changes_the_plot(name, open_experiments):
     plots = []
     for experiment in open_experiments(name):
@@ -127,7 +126,7 @@ def test_timeline_has_a_bar_for_each_ballot(open_experiments):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("width", [1280, 390])
-@pytest.mark.parametrize("name", ["consensus", "voting", "flp", "paxos", "replication"])
+@pytest.mark.parametrize("name", CHAPTERS)
 def test_every_setting_is_legible(name, width, open_experiments):
     (experiment,) = open_experiments(name, ".cl-trial")
     experiment.page.set_viewport_size({"width": width, "height": VIEWPORT_HEIGHT})

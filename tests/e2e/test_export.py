@@ -13,6 +13,7 @@ from consensus_lab.protocols import MajorityVote
 from consensus_lab.protocols.raft.raft import Raft
 from consensus_lab.widgets import Figure, Stage
 from consensus_lab.widgets.figure import export as recording
+from tests.browser import slow
 
 
 def export_and_open(page, path, stage):
@@ -124,7 +125,7 @@ def test_figure_with_one_moment_is_a_still_gif(chromium, tmp_path):
     assert (image.format, image.n_frames, image.width) == ("GIF", 1, 744)
 
 
-@pytest.mark.parametrize("suffix", [".gif", ".png"])
+@pytest.mark.parametrize("suffix", [".png", slow(".gif")])
 def test_image_has_the_chosen_theme(chromium, tmp_path, suffix):
     figure, path = Figure(SPLIT, moments=[("end", "The end.")]), tmp_path / f"end{suffix}"
     for theme, is_light in (None, True), ("dark", False):

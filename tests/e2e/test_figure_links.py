@@ -9,7 +9,7 @@ from consensus_lab import System, simulate
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets import Figure
 from tests.book.variables import read_cells, read_payloads
-from tests.browser import load_page, scroll_to_widget
+from tests.browser import load_page, scroll_to_widget, slow
 from tests.e2e.figures import SPLIT, VOTE
 from tests.e2e.legibility import list_pages
 from tests.e2e.sharing import copy_link, explore, follow_link, open_tab, press, simulate_branch
@@ -65,8 +65,7 @@ def test_link_names_the_title_and_the_numbered_step(show):
     expect(page.locator(".cl-moments li").last).to_contain_text("What happens next?")
 
 
-@pytest.mark.parametrize("nodes", [[0], [0, 1]], ids=["fork", "fork of a fork"])
-@pytest.mark.parametrize("moment", [0, 2])
+@pytest.mark.parametrize(("moment", "nodes"), [(2, [0, 1]), slow(0, [0, 1]), slow(0, [0]), slow(2, [0])], ids=str)
 def test_link_carries_a_fork_with_its_steps(show, moment, nodes):
     figure = Figure(simulate(System(MajorityVote, 5, {0: "red", 3: "blue"}, crashes=2), seed=1))
     page = show(figure, **REDUCED)
@@ -121,15 +120,13 @@ def test_damaged_fork_is_reported(show):
     expect(page.locator(".cl-note")).to_contain_text("This link cannot be opened: it is damaged.")
 
 
-@pytest.mark.parametrize(
-    "fragment", ["figure=gone&step=2", "run=gone", "edit=gone", "figure=dueling-proposers&Proposers=99"]
-)
-def test_link_to_a_missing_figure_opens_the_page_and_says_so(site, page, fragment):
-    load_page(page, f"{site}/book/paxos.html#{fragment}")
-    expect(page.get_by_role("alert")).to_contain_text("no longer on this page")
-    expect(page.get_by_role("alert")).to_be_in_viewport(ratio=1)
-    press(page, "Dismiss")
-    expect(page.get_by_role("alert")).to_have_count(0)
+def test_link_to_a_missing_figure_opens_the_page_and_says_so(site, page):
+    for fragment in "figure=gone&step=2", "run=gone", "edit=gone", "figure=dueling-proposers&Proposers=99":
+        load_page(page, f"{site}/book/paxos.html#{fragment}")  # After the first, only the fragment changes.
+        expect(page.get_by_role("alert")).to_contain_text("no longer on this page")
+        expect(page.get_by_role("alert")).to_be_in_viewport(ratio=1)
+        press(page, "Dismiss")
+        expect(page.get_by_role("alert")).to_have_count(0)
 
 
 def send_from_the_book(new_page, site, name, selector, prepare):

@@ -8,7 +8,7 @@ from book_listings import read_code
 from playwright.sync_api import expect
 
 from consensus_book.catalog import LISTINGS
-from tests.browser import load_page, page_factory, scroll_to_widget
+from tests.browser import load_page, page_factory, scroll_to_widget, sweep
 from tests.e2e.editor import (
     check,
     download_code,
@@ -204,9 +204,7 @@ def test_figure_leads_to_the_same_editor(chapter):
     expect(editor.locator(".cm-content")).to_have_text("# mine")
 
 
-@pytest.mark.parametrize(
-    "chapter_name", [CHAPTERS[0], *(pytest.param(name, marks=pytest.mark.slow) for name in CHAPTERS[1:])]
-)
+@pytest.mark.parametrize("chapter_name", sweep(CHAPTERS, CHAPTERS[0]))
 def test_suggestions_play_on_a_phone_without_python(chapter_name, site, new_page):
     page, requests = new_page(width=390, height=844, has_touch=True, reduced_motion="reduce"), []
     page.on("request", lambda request: requests.append(request.url))

@@ -8,7 +8,7 @@ from urllib.parse import unquote, urlsplit
 
 import pytest
 
-from tests.browser import load_page, page_factory, resize, scroll_to_widget, sweep
+from tests.browser import load_page, page_factory, resize, scroll_to_widget, slow, sweep
 from tests.e2e.pages import WIDGET_PAGES
 from tests.house_style import DOCUMENTS
 
@@ -97,7 +97,7 @@ def test_files_that_block_rendering_are_requested_together_and_once(name, site, 
     [
         (PAGES[0], 1280, "light"),
         (PAGES[0], 390, "dark"),
-        *(pytest.param(name, 390, "dark", marks=pytest.mark.slow) for name in PAGES[1:]),
+        *(slow(name, 390, "dark") for name in PAGES[1:]),
     ],
 )
 def test_page_is_responsive_and_accessible(name, width, scheme, site, tab, axe):

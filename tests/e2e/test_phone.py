@@ -7,7 +7,7 @@ from consensus_book.chapters.replication.raft_bugs import VotesBlindly
 from consensus_book.chapters.replication.raft_scenarios import SCENARIOS
 from consensus_lab.protocols.raft.history import with_history
 from consensus_lab.widgets import Figure
-from tests.browser import load_page, scroll_to_widget
+from tests.browser import load_page, scroll_to_widget, sweep
 from tests.e2e.legibility import list_pages
 
 PHONE, SMALL_PHONE, LAPTOP = (
@@ -99,9 +99,7 @@ def test_link_gives_the_figure_the_arrow_keys(open_page, address):
 
 
 @pytest.mark.parametrize("screen", [SMALL_PHONE, LAPTOP], ids=["phone", "laptop"])
-@pytest.mark.parametrize(
-    "name", ["paxos", *(pytest.param(name, marks=pytest.mark.slow) for name in ("consensus", "voting", "raft_rules"))]
-)
+@pytest.mark.parametrize("name", sweep(["paxos", "consensus", "voting", "raft_rules"], "paxos"))
 def test_suggested_edit_shows_its_verdict_picture_and_caption(open_page, name, screen):
     page = open_page(f"{name}.html", screen)
     listing = page.locator("[data-widget=listing]").first

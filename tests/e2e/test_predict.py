@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from consensus_book.widgets import Predict
-from tests.browser import load_page, scroll_to_widget
+from tests.browser import load_page, scroll_to_widget, slow
 from tests.e2e.harness import open_widget
 
 PHONE = {"width": 320, "color_scheme": "dark"}
@@ -72,7 +72,7 @@ def test_wrong_answer_is_labeled(ask):
     expect(page.locator(".cl-refutation q")).to_have_css("font-weight", "400")
 
 
-@pytest.mark.parametrize("width", [360, 1366])
+@pytest.mark.parametrize("width", [360, slow(1366)])
 def test_choice_stays_under_the_thumb_and_holds_its_grade(site, new_page, width):
     page = new_page(width=width, height=640, reduced_motion="reduce")
     load_page(page, f"{site}/book/paxos.html")

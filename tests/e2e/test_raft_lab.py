@@ -11,7 +11,7 @@ from playwright.sync_api import expect
 from consensus_book.chapters.replication.raft_lab.widget import OPENING, OPENING_TIME, RECORDED_UNTIL
 from consensus_book.widgets import RaftLab
 from tests.book_package.chapters.raft_specs import simulate_spec
-from tests.browser import load_page, stopped_clock
+from tests.browser import load_page, slow, stopped_clock
 from tests.e2e.figures import PAGE_HEADER
 from tests.e2e.film import FPS, follow_messages, record
 from tests.e2e.games import SLOW_PYTHON, busy_python, slow_click
@@ -90,7 +90,7 @@ def test_new_leader_takes_under_six_seconds_of_playback(open_lab):
     assert read_data(page, ".node.leader", "node") == {str(B)}
 
 
-@pytest.mark.parametrize(("width", "height"), [(360, 640), (1366, 650), pytest.param(390, 664, marks=pytest.mark.slow)])
+@pytest.mark.parametrize(("width", "height"), [(360, 640), slow(1366, 650), slow(390, 664)])
 def test_front_page_leads_to_a_second_leader_while_python_loads(new_page, site, width, height):
     page, held = new_page(width=width, height=height, has_touch=True, save_data=False, reduced_motion="reduce"), []
     page.context.route("**/pyodide.mjs", lambda route: held.append(route))
@@ -191,7 +191,7 @@ def stopped_lab(open_lab):
         yield page
 
 
-@pytest.mark.parametrize("seed", [0, pytest.param(1, marks=pytest.mark.slow), pytest.param(2, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("seed", [0, slow(1), slow(2)])
 def test_display_matches_run_after_random_actions(stopped_lab, seed):
     page, rng = stopped_lab, random.Random(seed)
     history = [(0, set(), set(), set())]  # an independent model: time, crashed, isolated, blocked
@@ -323,7 +323,7 @@ def test_known_failure_plays_for_each_choice_of_rule(open_lab):
         choose(page, "Rule turned off", "None (correct Raft)")
 
 
-@pytest.mark.parametrize("isolated", [[A], [C], [A, B], [C, D], [B, E]])
+@pytest.mark.parametrize("isolated", [[A, B], [B, E], slow([A]), slow([C]), slow([C, D])])
 def test_no_message_passes_through_a_fence(open_lab, isolated):
     page = open_lab()
     for node in isolated:
@@ -338,14 +338,10 @@ def test_no_message_passes_through_a_fence(open_lab, isolated):
     assert count > 20
 
 
-@pytest.mark.parametrize("save_data", [False, True])
-def test_python_loads_before_the_first_click_unless_data_is_saved(new_page, site, save_data):
-    page = new_page(save_data=save_data)
+def test_python_waits_for_the_first_click_if_data_is_saved(page, site):
     load_page(page, f"{site}/book/raft_playground.html")
     page.wait_for_function("time => document.querySelector('[type=range]')?.value > time", arg=OPENING_TIME + 2)
-    if not save_data and not page.workers:
-        page.wait_for_event("worker")
-    assert len(page.workers) == (0 if save_data else 1)
+    assert not page.workers
 
 
 @pytest.mark.parametrize("width", [390, 900])

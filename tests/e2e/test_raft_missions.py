@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from consensus_book.chapters.replication.raft_lab.missions import LIKELY_MOVES, MISSIONS
 from consensus_book.widgets import RaftLab
 from tests.book_package.chapters.raft_specs import read_stored_payload
-from tests.browser import STORAGE_BLOCKED, STORAGE_FULL, load_page, stopped_clock
+from tests.browser import STORAGE_BLOCKED, STORAGE_FULL, load_page, slow, stopped_clock, sweep
 from tests.e2e.film import record
 from tests.e2e.games import SLOW_PYTHON, busy_python
 from tests.e2e.harness import PYTHON, open_widget
@@ -115,7 +115,7 @@ def test_likely_moves_need_no_python(open_recorded, mission):
         press(page, "Try again")
 
 
-@every_mission
+@pytest.mark.parametrize("mission", sweep(MISSIONS, OVERWRITTEN), ids=lambda mission: mission["id"])
 def test_solution_wins_each_time_with_a_kernel(show, lab, mission):
     page = show(lab, reduced_motion="reduce")
     start(page, mission)
@@ -127,7 +127,7 @@ def test_solution_wins_each_time_with_a_kernel(show, lab, mission):
 
 
 @every_mission
-@pytest.mark.parametrize("python", ["null", PYTHON], ids=["recorded", "python"])
+@pytest.mark.parametrize("python", [PYTHON, slow("null")], ids=["python", "recorded"])
 def test_hint_can_be_followed_after_a_miss(open_recorded, mission, python):
     page = open_recorded(request=python)
     page.get_by_label("Speed").select_option(label="10×")
@@ -317,7 +317,7 @@ def test_missions_are_remembered_until_they_are_reset(show, lab):
         expect(page.locator("[data-mission]:not([data-done])")).to_have_count(4)
 
 
-@pytest.mark.parametrize("storage", ["", STORAGE_BLOCKED, STORAGE_FULL], ids=["working", "blocked", "full"])
+@pytest.mark.parametrize("storage", [slow(""), slow(STORAGE_BLOCKED), STORAGE_FULL], ids=["working", "blocked", "full"])
 def test_run_that_completed_a_mission_does_not_undo_a_reset(new_page, harness_url, lab, storage):
     page = new_page(reduced_motion="reduce")
     page.add_init_script(storage)
@@ -340,9 +340,7 @@ def test_invalid_progress_is_ignored(show, lab):
     expect(page.get_by_role("button", name="Get two leaders at once, done")).to_be_visible()
 
 
-@pytest.mark.parametrize(
-    ("width", "height"), [(390, 664), (320, 640), (1366, 650), pytest.param(360, 640, marks=pytest.mark.slow)]
-)
+@pytest.mark.parametrize(("width", "height"), [(320, 640), (1366, 650), slow(360, 640), slow(390, 664)])
 def test_missions_fit_the_window_while_python_loads(new_page, site, width, height):
     page, held = new_page(width=width, height=height, reduced_motion="reduce", save_data=False), []
     page.context.route("**/pyodide.mjs", lambda route: held.append(route))

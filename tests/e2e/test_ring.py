@@ -10,6 +10,7 @@ from consensus_book.chapters.voting import vote_in_turn
 from consensus_lab import Crash, Propose, Run, System, Timeout, simulate
 from consensus_lab.protocols import TieBreakVote
 from consensus_lab.widgets import Figure, Stage
+from tests.browser import slow
 from tests.e2e.figures import seek
 from tests.e2e.legibility import find_defects
 from tests.viz.scene.scenes import elect
@@ -114,7 +115,7 @@ def test_bare_arrow_gets_a_pill_when_it_is_clicked(show):
 
 
 @pytest.mark.parametrize("width", [1280, 390])
-@pytest.mark.parametrize("n", [6, 8, 9, 11, 12])
+@pytest.mark.parametrize("n", [6, 12, slow(8), slow(9), slow(11)])
 def test_election_shows_its_winner_and_the_chosen_fields(show, n, width):
     winner = f"leader: {9 + n}"
     for fields, words in (None, [winner, "uid: 10"]), (["uid"], ["uid: 10"]), ([], []):

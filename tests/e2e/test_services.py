@@ -5,6 +5,7 @@ from playwright.sync_api import expect
 
 from consensus_lab.protocols import MultiPaxos, Raft
 from consensus_lab.widgets import Figure, Stage
+from tests.browser import slow
 from tests.e2e.legibility import find_defects, visit_moments
 from tests.viz.scene.services import Account, Jobs, simulate_failover
 
@@ -15,8 +16,9 @@ class Backlog(Jobs):
     initial = [f"job number {number} of a long backlog" for number in range(50)]
 
 
-@pytest.mark.parametrize("width", [390, 1280])
-@pytest.mark.parametrize("protocol", [Raft, MultiPaxos])
+@pytest.mark.parametrize(
+    ("protocol", "width"), [(Raft, 390), (MultiPaxos, 1280), slow(Raft, 1280), slow(MultiPaxos, 390)]
+)
 def test_figure_shows_commands_states_and_leader(show, protocol, width):
     page = show(Figure(simulate_failover(Account(), protocol)), width=width, reduced_motion="reduce")
     expect(page.locator(STATES)).to_have_text(["erased", "35", "35"])

@@ -9,7 +9,7 @@ from consensus_lab import Script, System, simulate
 from consensus_lab.protocols import Raft
 from consensus_lab.widgets import Figure
 from tests.book.variables import read_cells, read_payloads
-from tests.browser import load_page
+from tests.browser import load_page, slow
 from tests.e2e.figures import SPLIT, VOTE
 from tests.e2e.film import FPS, record
 from tests.e2e.legibility import list_pages
@@ -181,7 +181,7 @@ def test_automatic_ending_waits_for_the_last_picture(show):
     assert captions.index(ending) == len(frames) - 1 > FPS
 
 
-@pytest.mark.parametrize("width", [320, 360, 390, 1366])
+@pytest.mark.parametrize("width", [320, 1366, slow(360), slow(390)])
 def test_buttons_stay_where_they_are_as_the_reader_steps(show, width):
     page = show(build_figure(), reduced_motion="reduce", width=width)
     page.evaluate(WAIT_FOR_OBSERVERS)
@@ -275,7 +275,7 @@ def scroll_into_window(widget, share):
         widget.page.evaluate(WAIT_FOR_OBSERVERS)
 
 
-@pytest.mark.parametrize("screen", [LAPTOP, PHONE], ids=["laptop", "phone"])
+@pytest.mark.parametrize("screen", [LAPTOP, slow(PHONE)], ids=["laptop", "phone"])
 def test_entrance_plays_once_when_the_figure_comes_into_view(open_chapter, screen):
     widget = find_widget(open_chapter("paxos", **screen), "A promise")
     # Approach as a reader does. After a jump, the figures above would shrink and pull this one into view.
@@ -328,7 +328,7 @@ def test_figure_keeps_its_ending_until_the_question_above_is_answered(open_chapt
         expect(list_steps(widget).nth(3)).to_have_text("4 What happens next?")
 
 
-@pytest.mark.parametrize("screen", [LAPTOP, PHONE], ids=["laptop", "phone"])
+@pytest.mark.parametrize("screen", [slow(LAPTOP), PHONE], ids=["laptop", "phone"])
 def test_scrolling_past_a_question_reveals_the_ending_for_good(open_chapter, screen):
     question, widget = open_question(open_chapter, **screen)
     for y in 0, 120, 0:
@@ -337,7 +337,7 @@ def test_scrolling_past_a_question_reveals_the_ending_for_good(open_chapter, scr
         expect(widget.locator(".cl-next")).to_have_text("Step through")
 
 
-@pytest.mark.parametrize("is_mounted", [False, True])
+@pytest.mark.parametrize("is_mounted", [False, slow(True)])
 def test_jumping_past_a_question_reveals_the_ending(open_chapter, is_mounted):
     if is_mounted:
         question, widget = open_question(open_chapter, **PHONE)
@@ -351,7 +351,7 @@ def test_jumping_past_a_question_reveals_the_ending(open_chapter, is_mounted):
 
 
 @pytest.mark.parametrize(
-    ("button", "position"), [("Previous step", 1), ("Copy link to this step", 2), ("Show all steps", 3)]
+    ("button", "position"), [("Copy link to this step", 2), slow("Previous step", 1), slow("Show all steps", 3)]
 )
 def test_scrolling_never_moves_a_figure_that_the_reader_has_touched(open_chapter, button, position):
     question, widget = open_question(open_chapter, width=1366, height=900)

@@ -5,11 +5,11 @@ import re
 import pytest
 from bs4 import BeautifulSoup
 
-from tests.browser import STORAGE_BLOCKED, STORAGE_FULL, load_page, scroll_to_widget
+from tests.browser import STORAGE_BLOCKED, STORAGE_FULL, load_page, scroll_to_widget, slow
 from tests.e2e.pages import WIDGET_PAGES
 
 
-@pytest.mark.parametrize("name", ["book/consensus.html", "book/glossary.html"])
+@pytest.mark.parametrize("name", ["book/consensus.html", slow("book/glossary.html")])
 def test_icons_menus_and_tooltips_render(name, site, page):
     load_page(page, f"{site}/{name}")
     page.wait_for_function("[...document.fonts].some(font => font.family === 'Icons' && font.status === 'loaded')")
@@ -53,7 +53,7 @@ def test_listings_and_widgets_share_a_code_style(scheme, site, new_page):
     assert listing == widget and len({color for _, color, _ in listing}) == 4
 
 
-@pytest.mark.parametrize("width", [1280, 390])
+@pytest.mark.parametrize("width", [390, slow(1280)])
 def test_search_opens_by_keyboard_and_finds_results(width, site, new_page):
     page = new_page(width=width)
     load_page(page, f"{site}/book/glossary.html")
@@ -91,7 +91,7 @@ def assert_buttons_work(frame):
 
 @pytest.mark.parametrize(
     "name, storage",
-    [("book/glossary.html", ""), (WIDGET_PAGES[0], STORAGE_BLOCKED), (WIDGET_PAGES[0], STORAGE_FULL)],
+    [slow("book/glossary.html", ""), (WIDGET_PAGES[0], STORAGE_BLOCKED), (WIDGET_PAGES[0], STORAGE_FULL)],
     ids=["available", "blocked", "full"],
 )
 def test_buttons_work_with_or_without_storage(name, storage, site, new_page):
@@ -121,7 +121,7 @@ def test_printing_uses_light_mode_temporarily(site, new_page):
     assert page.evaluate("window.printTheme") == "light"
 
 
-@pytest.mark.parametrize("paper", ["A4", "Letter"])
+@pytest.mark.parametrize("paper", ["Letter", slow("A4")])
 def test_paxos_summary_prints_on_one_page_with_its_picture(site, page, paper):
     load_page(page, f"{site}/book/reference/paxos_summary.html")
     pdf = page.pdf(format=paper)

@@ -12,6 +12,12 @@ DISABLE_AUTOSAVE = """async () => {
     const command = "docmanager:toggle-autosave";
     if (jupyterapp.commands.isToggled(command)) await jupyterapp.commands.execute(command);
 }"""
+# Without a GPU, Jupyter's spinners take as much time as the work that they wait for.
+STOP_ANIMATIONS = """{
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync("*, ::before, ::after { animation: none !important }");
+    document.adoptedStyleSheets.push(sheet);
+}"""
 RECORD_HEIGHTS = """element => {
     window.heights = [];
     new ResizeObserver(() => heights.push(element.offsetHeight)).observe(element);
@@ -19,6 +25,7 @@ RECORD_HEIGHTS = """element => {
 
 
 def open_chapter(page, url):
+    page.add_init_script(STOP_ANIMATIONS)
     page.goto(url)
     wait_for_kernel(page)
     page.evaluate(DISABLE_AUTOSAVE)

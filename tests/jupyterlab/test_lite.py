@@ -21,10 +21,10 @@ from tests.jupyterlab.chapter import (
     move_every_slider,
     open_chapter,
     run_all,
-    save_and_reopen,
     wait_for_kernel,
 )
 from tools.lite import compute_edition
+from tools.notebooks import WIDGET_VIEW
 
 CHAPTERS = "consensus", "voting", "flp", "paxos", "replication"
 EDITION = compute_edition()
@@ -129,16 +129,21 @@ def assert_every_cell_runs(page, name):
     return cells
 
 
+SAVE_AND_READ = f"""async () => {{
+    const {{ context }} = {NOTEBOOK};
+    await context.save();
+    return JSON.stringify((await jupyterapp.serviceManager.contents.get(context.path, {{ content: true }})).content);
+}}"""
+
+
 def test_introduction_runs_and_stage_forks(lite):
     assert_every_cell_runs(lite, "intro")
     stage = explore(lite)
     fork_at(stage, 4)
     stage.get_by_role("button", name="Undo").wait_for()
     lite.get_by_role("button", name="Back to the text").click()
-    save_and_reopen(lite)
-    lite.locator("[data-widget=figure] li", has_text="C crashes before voting.").wait_for()
-    lite.locator("[data-widget=figure] img").wait_for()
-    assert lite.get_by_text("model not found").count() == 0
+    saved = lite.evaluate(SAVE_AND_READ)
+    assert "C crashes before voting.</li>" in saved and "data-still" in saved and WIDGET_VIEW not in saved
     follow_link(lite, re.compile("^consensus$"), "book/glossary.md")
     lite.evaluate(f"{NOTEBOOK}.dispose()")
     lite.wait_for_function(f"{NOTEBOOK}?.sessionContext", polling=POLL_INTERVAL_MS)

@@ -177,17 +177,16 @@ def test_every_figure_is_saved_with_a_picture(page):
     expect(page.get_by_alt_text('A "vote" for $1 & <b>, at step')).to_be_visible()
 
 
-@pytest.mark.parametrize(("arguments", "expected"), [("arguments", "WEBP"), ("['image/unsupported']", "PNG")])
-def test_picture_is_webp_if_the_browser_can_encode_that(page, arguments, expected):
+def test_picture_is_png_if_the_browser_cannot_encode_webp(page):
     path = create_notebook(page, FIGURE)
     run(page)
     encode = "HTMLCanvasElement.prototype.toDataURL"
     original = page.evaluate_handle(f"() => {encode}")
-    original.evaluate(f"original => {{ {encode} = function () {{ return original.apply(this, {arguments}) }} }}")
+    original.evaluate(f"original => {{ {encode} = function () {{ return original.call(this, 'image/other') }} }}")
     save(page)
     original.evaluate(f"original => {{ {encode} = original }}")
     (picture,) = read_pictures(page, path)
-    assert Image.open(io.BytesIO(picture)).format == expected
+    assert Image.open(io.BytesIO(picture)).format == "PNG"
 
 
 def test_experiment_is_saved_at_its_current_setting(page):
@@ -239,13 +238,6 @@ def test_picture_depends_on_neither_the_windows_width_nor_its_colors(page):
         save(page)
         pictures += read_pictures(page, path)
     assert all(pictures) and len(set(pictures)) == 1
-
-
-def test_save_as_includes_the_pictures(page):
-    copy = f"copy-{create_notebook(page, FIGURE)}"
-    run(page)
-    assert save_as(page, copy) is True
-    assert any(read_pictures(page, copy))
 
 
 def test_closing_while_pictures_are_drawn_loses_nothing(page):
@@ -374,8 +366,10 @@ def test_save_as_leaves_out_the_pictures_only_after_a_refusal_of_their_size(page
     run(page)
     save_as(page, f"missing/{path}")
     dismiss_error(page)
-    save(page)
+    path = f"whole-{path}"
+    assert save_as(page, path) is True
     (picture,) = read_pictures(page, path)
+    assert Image.open(io.BytesIO(picture)).format == "WEBP"
     with limit_uploads(page, len(json.dumps(read_file(page, path))) - len(picture)):
         save_as(page, f"copy-{path}")
         dismiss_error(page)
