@@ -15,22 +15,19 @@ import pytest
 from nbclient import NotebookClient
 
 from consensus_book.chapters.consensus import exercises
-from consensus_book.exercises import CATALOG
 from consensus_book.grade.report import to_cell
 from consensus_book.grade.submissions import Answer
 from consensus_book.grade.workers import grade_answer
-from tests.book_package.grading.answers import check_code, read_solution
+from tests.book_package.grading.answers import EXERCISE, RIGHT, WRONG, check_code, read_solution
 from tools.notebooks import BOOK
 
-WRONG = CATALOG["off_by_one"].starter
-RIGHT = WRONG.replace(">= len", "> len")
 # By path: the code and its verdict. The editor gives the same one.
 ANSWERS = {
-    "ada/off_by_one.py": (RIGHT, "passed"),
-    "bob/off_by_one.py": ("", "error"),
-    "cy/off_by_one.py": ("class TidyVote(", "error"),
-    "dee/off_by_one.py": (WRONG, "failed"),
-    "no imports.py": (read_solution("off_by_one"), "passed"),
+    "ada/answer.py": (RIGHT, "passed"),
+    "bob/answer.py": ("", "error"),
+    "cy/answer.py": ("class FirstValue(", "error"),
+    "dee/answer.py": (WRONG, "failed"),
+    "no imports.py": (read_solution(EXERCISE), "passed"),
     "exits.py": (f"{RIGHT}\nraise SystemExit(0)", "error"),
     "prints.py": ("while True:\n    print('passed')", "error"),
 }
@@ -73,15 +70,15 @@ def test_each_file_gets_the_editors_verdict_and_affects_no_other(tmp_path):
         write_file(tmp_path / "submissions" / name, data)
     write_file(tmp_path / "submissions" / "._ada.py", b"\xff")
 
-    process = run_command(tmp_path, "off_by_one", "submissions/")
+    process = run_command(tmp_path, EXERCISE, "submissions/")
     assert process.returncode == 0, process.stderr
-    output = tmp_path / "grades" / "off_by_one"
+    output = tmp_path / "grades" / EXERCISE
     rows = read_grades(output)
     assert {name: row["verdict"] for name, row in rows.items()} == {
         name: verdict for name, (_, verdict) in files.items()
     }
     for name, (code, _) in ANSWERS.items():
-        assert rows[name]["headline"] == check_code(code, "off_by_one")["headline"]
+        assert rows[name]["headline"] == check_code(code, EXERCISE)["headline"]
     pages = {path.relative_to(output).as_posix() for path in output.rglob("*.html")}
     assert pages == {row["page"] for row in rows.values() if row["verdict"] != "passed"}
     assert "3 of 11 passed" in process.stdout
@@ -90,34 +87,26 @@ def test_each_file_gets_the_editors_verdict_and_affects_no_other(tmp_path):
 
 
 @pytest.mark.ci
-def test_grading_again_removes_the_page_of_a_fixed_answer(tmp_path):
-    for code, has_page in (WRONG, True), (RIGHT, False):
-        write_file(tmp_path / "in" / "ada.py", code.encode())
-        run_command(tmp_path, "off_by_one", "in", "--output", "out")
-        assert (tmp_path / "out" / "ada.html").exists() == has_page
-
-
-@pytest.mark.ci
 def test_same_file_gets_the_same_result_whatever_the_hash_seed(monkeypatch):
     answer = Answer("raise ValueError(list(set('abcdefgh')))")
     results = []
     for seed in "1", "2":
         monkeypatch.setenv("PYTHONHASHSEED", seed)
-        results.append(grade_answer("off_by_one", answer, 600, Event()))
+        results.append(grade_answer(EXERCISE, answer, 600, Event()))
     assert results[0]["kind"] == "error"
     assert results[0] == results[1]
 
 
 @pytest.mark.ci
 def test_endless_loop_is_neither_a_pass_nor_a_wrong_answer():
-    assert grade_answer("off_by_one", Answer(f"{RIGHT}\nsum(iter(int, 1))"), 3, Event())["kind"] == "timeout"
+    assert grade_answer(EXERCISE, Answer(f"{RIGHT}\nsum(iter(int, 1))"), 3, Event())["kind"] == "timeout"
 
 
 def build_notebook(*cells):
     return nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(cell) for cell in cells])
 
 
-def write_check(class_name, exercise="off_by_one"):
+def write_check(class_name, exercise=EXERCISE):
     return f'\nfrom consensus_book.exercises import CATALOG\nCATALOG["{exercise}"].check({class_name})'
 
 
@@ -126,17 +115,17 @@ def test_everything_in_a_zip_file_has_a_row(tmp_path):
     def write_notebook(*cells):
         return nbformat.writes(build_notebook(*cells))
 
-    check = write_check("TidyVote")
+    check = write_check("FirstValue")
     files = {  # the contents, the verdict and the class
-        "ada.py": (WRONG, "failed", "TidyVote"),
-        "ada.ipynb": (write_notebook("1 / 0", RIGHT + check, WRONG + check), "failed", "TidyVote"),
-        "bob/a.ipynb": (write_notebook(WRONG + check, f"%%time\n{RIGHT}{OLD_ATTEMPT}{check}"), "passed", "TidyVote"),
-        "cy/a.ipynb": (write_notebook(RIGHT, check, write_check("Other", "tie_break")), "passed", "TidyVote"),
-        "dee/a.ipynb": (write_notebook('Exercise("off_by_one")'), "not graded", ""),
+        "ada.py": (WRONG, "failed", "FirstValue"),
+        "ada.ipynb": (write_notebook("1 / 0", RIGHT + check, WRONG + check), "failed", "FirstValue"),
+        "bob/a.ipynb": (write_notebook(WRONG + check, f"%%time\n{RIGHT}{OLD_ATTEMPT}{check}"), "passed", "FirstValue"),
+        "cy/a.ipynb": (write_notebook(RIGHT, check, write_check("Other", "tie_break")), "passed", "FirstValue"),
+        "dee/a.ipynb": (write_notebook(f'Exercise("{EXERCISE}")'), "not graded", ""),
         "eve/a.ipynb": ("{", "unreadable", ""),
         "fay/a.py": (RIGHT + OLD_ATTEMPT, "failed", "FirstTry"),
         "gus/work.zip": ("", "not graded", ""),
-        "../../hal.py": (WRONG, "failed", "TidyVote"),
+        "../../hal.py": (WRONG, "failed", "FirstValue"),
         "ian/": ("", "not graded", ""),
     }
     folder = tmp_path / "course" / "week"
@@ -147,7 +136,7 @@ def test_everything_in_a_zip_file_has_a_row(tmp_path):
         archive.writestr("__MACOSX/._ada.py", "")
         archive.writestr("jo/.DS_Store", "")
 
-    assert run_command(folder, "off_by_one", "export.zip", "--output", "out").returncode == 0
+    assert run_command(folder, EXERCISE, "export.zip", "--output", "out").returncode == 0
     rows = read_grades(folder / "out")
     expected = {name.strip("./"): (verdict, class_name) for name, (_, verdict, class_name) in files.items()}
     expected["jo"] = "not graded", ""
@@ -157,26 +146,27 @@ def test_everything_in_a_zip_file_has_a_row(tmp_path):
 
 
 @pytest.mark.ci
-def test_results_inside_the_folder_are_not_submissions(tmp_path):
-    write_file(tmp_path / "ada.py", WRONG.encode())
+def test_grading_again_replaces_the_results_and_does_not_grade_them(tmp_path):
     (tmp_path / "bob").mkdir()
-    for _ in range(2):
-        run_command(tmp_path, "off_by_one", ".")
-        assert list(read_grades(tmp_path / "grades" / "off_by_one")) == ["ada.py", "bob"]
+    for code, has_page in (WRONG, True), (RIGHT, False):
+        write_file(tmp_path / "ada.py", code.encode())
+        run_command(tmp_path, EXERCISE, ".")
+        assert list(read_grades(tmp_path / "grades" / EXERCISE)) == ["ada.py", "bob"]
+        assert (tmp_path / "grades" / EXERCISE / "ada.html").exists() == has_page
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize(("name", "code", "status"), [("a.py", RIGHT, 0), ("a.py", WRONG, 1), ("a.txt", RIGHT, 1)])
-def test_exit_status_is_the_verdict_of_a_single_file(tmp_path, name, code, status):
+@pytest.mark.parametrize(("name", "code"), [("a.py", WRONG), ("a.txt", RIGHT)])
+def test_exit_status_is_1_if_a_single_file_does_not_pass(tmp_path, name, code):
     write_file(tmp_path / name, code.encode())
-    assert run_command(tmp_path, "off_by_one", name).returncode == status
+    assert run_command(tmp_path, EXERCISE, name).returncode == 1
 
 
 @pytest.mark.ci
 def test_sigterm_stops_the_workers(tmp_path):
     for name in "ada", "bob", "cy":
         write_file(tmp_path / "in" / f"{name}.py", b"sum(iter(int, 1))")
-    command = [sys.executable, "-m", "consensus_book.grade", "off_by_one", "in", "--jobs=2", "--timeout=9000"]
+    command = [sys.executable, "-m", "consensus_book.grade", EXERCISE, "in", "--jobs=2", "--timeout=9000"]
     with subprocess.Popen(command, cwd=tmp_path, stderr=subprocess.DEVNULL) as process:
         while len(workers := psutil.Process(process.pid).children()) < 2:
             time.sleep(0.05)
@@ -222,10 +212,10 @@ def test_teachers_guide_works_from_handout_to_grades(tmp_path):
 def test_late_submission_keeps_the_other_grades(tmp_path):
     for name in "ada.py", "bob.py":
         write_file(tmp_path / "in" / name, WRONG.encode())
-    run_command(tmp_path, "off_by_one", "in")
+    run_command(tmp_path, EXERCISE, "in")
     write_file(tmp_path / "bob.py", RIGHT.encode())
-    run_command(tmp_path, "off_by_one", "bob.py")
-    rows = read_grades(tmp_path / "grades" / "off_by_one")
+    assert run_command(tmp_path, EXERCISE, "bob.py").returncode == 0
+    rows = read_grades(tmp_path / "grades" / EXERCISE)
     assert {name: row["verdict"] for name, row in rows.items()} == {"ada.py": "failed", "bob.py": "passed"}
 
 

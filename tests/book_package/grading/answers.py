@@ -9,6 +9,12 @@ from consensus_book.grading.submission import find_last_protocol, load_submissio
 from consensus_lab.widgets.requests.dispatch import handle_request
 
 CODE = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+# The exercise that is quickest to pass, with a wrong and a right answer, for tests of what surrounds the graders.
+EXERCISE = "single_coordinator"
+WRONG = CATALOG[EXERCISE].starter
+RIGHT = WRONG.replace("broadcast(Final(value))", "send(0, Ask(value))").replace(
+    "pass  # nobody sends this yet", "self.value = self.value or value; self.broadcast(Final(self.value))"
+)
 
 
 def read_solution(name):

@@ -11,6 +11,7 @@ from consensus_book.grading.editor.outcome_view import OutcomeView
 from consensus_lab import ProtocolError
 from consensus_lab.widgets.payloads import get_main_scene
 from consensus_lab.widgets.requests.dispatch import handle_request
+from tests.book_package.grading.answers import EXERCISE, RIGHT, WRONG
 
 
 def check_in_cell(name, code):
@@ -46,17 +47,15 @@ def test_starter_has_the_same_result(name):
 
 @pytest.mark.ci
 def test_pass_and_error_have_the_same_result():
-    starter = CATALOG["off_by_one"].starter
-    assert assert_same_as_in_editor("off_by_one", starter.replace("votes >= len", "votes > len"))
-    outcome = assert_same_as_in_editor("off_by_one", starter.replace("self.decide(", "self.decied("))
-    assert outcome.kind == "error" and "decied" in starter.replace("decide(", "decied(").splitlines()[outcome.line - 1]
+    assert assert_same_as_in_editor(EXERCISE, RIGHT)
+    outcome = assert_same_as_in_editor(EXERCISE, code := WRONG.replace("self.decide(", "self.decied("))
+    assert outcome.kind == "error" and "decied" in code.splitlines()[outcome.line - 1]
 
 
 @pytest.mark.ci
 def test_incomplete_search_can_go_further(monkeypatch):
     monkeypatch.setattr(search, "MAX_STATES", 10)
-    code = CATALOG["off_by_one"].starter.replace("votes >= len", "votes > len")
-    view = OutcomeView(check_in_cell("off_by_one", code)[0])
+    view = OutcomeView(check_in_cell(EXERCISE, RIGHT)[0])
     assert (view.payload["result"]["kind"], view.payload["result"]["can_resume"]) == ("inconclusive", True)
     assert json.loads(view.request('{"type": "resume"}')) == {} and view.payload["result"]["kind"] == "passed"
 

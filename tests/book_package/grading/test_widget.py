@@ -21,7 +21,7 @@ from consensus_lab import ProtocolError, System, explore
 from consensus_lab.model.properties.definitions import CONSENSUS
 from consensus_lab.widgets.payloads import get_main_scene
 from consensus_lab.widgets.requests.dispatch import handle_request
-from tests.book_package.grading.answers import check_code, grade, read_solution
+from tests.book_package.grading.answers import EXERCISE, RIGHT, WRONG, check_code, grade, read_solution
 from tests.viz.scene.scenes import check_scene
 
 STARTER, SOLUTION = CATALOG["hand_over"].starter, read_solution("hand_over")
@@ -134,6 +134,7 @@ def test_unresolved_tie_violates_termination():
 @pytest.mark.ci
 def test_unbounded_state_space_is_reported(monkeypatch):
     monkeypatch.setattr(search, "MAX_STATES", 1_000)
+    monkeypatch.setattr(search, "MAX_SCHEDULES", 10)
     result = check_code(
         edit_starter("hand_over", ("self.decide(value)", "self.send((self.id + 1) % 3, Final(value + '!'))"))
     )
@@ -367,14 +368,10 @@ def test_submission_can_extend_starter_classes():
 @pytest.mark.ci
 @pytest.mark.parametrize(("last_is_right", "kind"), [(True, "passed"), (False, "violated")])
 def test_last_class_is_graded_even_if_it_reuses_a_name(last_is_right, kind):
-    wrong = CATALOG["off_by_one"].starter
-    right = wrong.replace(">= len", "> len")
-    first, last = (wrong, right) if last_is_right else (right, wrong)
-    code = f"{first}\nclass Attempt(TidyVote):\n    pass\n\n{last}"
-    assert check_code(code, "off_by_one")["kind"] == kind
+    first, last = (WRONG, RIGHT) if last_is_right else (RIGHT, WRONG)
+    assert check_code(f"{first}\nclass Attempt(FirstValue):\n    pass\n\n{last}", EXERCISE)["kind"] == kind
 
 
 @pytest.mark.ci
 def test_messages_can_have_postponed_annotations():
-    code = "from __future__ import annotations\n" + edit_starter("off_by_one", (">= len", "> len"))
-    assert check_code(code, "off_by_one")["kind"] == "passed"
+    assert check_code(f"from __future__ import annotations\n{RIGHT}", EXERCISE)["kind"] == "passed"
