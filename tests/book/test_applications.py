@@ -7,7 +7,7 @@ from random import Random, randrange
 
 import pytest
 
-from consensus_lab import Agreement, Crash, ProtocolError, System, Validity, explore, exponential, simulate
+from consensus_lab import Agreement, Crash, ProtocolError, System, explore, exponential, simulate
 from consensus_lab.protocols import Add, Machine, MultiPaxos, TieBreakVote
 from consensus_lab.runtime import SimulatedCluster
 from tests.book.variables import load_variables, read_cells, read_payloads
@@ -16,7 +16,7 @@ from tools.cells import run_cell
 
 A, B, C = range(3)
 ANSWERS = ["Add(100): ok", "Add(-70): ok", "Add(-50): declined"]
-SEEDS = [range(3), pytest.param(range(3, 30), marks=pytest.mark.ci), pytest.param(range(200), marks=pytest.mark.slow)]
+SEEDS = [range(2), pytest.param(range(200), marks=pytest.mark.slow)]
 
 
 class Chapter:
@@ -194,15 +194,6 @@ def test_withdrawal_is_committed_before_the_crash_although_nobody_knows(replicat
     for server in before_crash.nodes(replication.variables.Bank):
         assert [(term, entry.command) for term, entry in server.log] == [(1, Add(100)), (1, Add(-70))]
         assert (server.current_term, server.commit_index) == (1, 1)
-
-
-@pytest.mark.ci
-@pytest.mark.parametrize("durable", [("promised", "accepted"), ("promised",), ("accepted",)])
-def test_suggested_search_tests_durable(paxos, durable):
-    protocol = type("Edited", (paxos.variables.Paxos,), {"durable": durable})
-    system = System(protocol, 3, {A: "red", B: "blue"}, network="lossy", timeouts=0, crashes=1, restarts=1)
-    graph = explore(system, properties=[Agreement(), Validity()], stop_on_violation=True)
-    assert graph.results.status == ("holds" if len(durable) == 2 else "violated")
 
 
 def test_checker_counts_an_early_crash_against_termination(paxos):

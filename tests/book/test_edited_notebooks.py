@@ -17,7 +17,9 @@ from tools.cells import run_cell
 from tools.notebooks import collect_narration
 from tools.printed import PRINTED, collect_cells
 
-EDITS = [(name, edit) for name, listing in LISTINGS.items() for edit in listing.suggestions] + [
+EDITS = [
+    *((name, listing.suggestions[0]) for name, listing in LISTINGS.items()),
+    *(pytest.param(name, edit, marks=pytest.mark.slow) for name in LISTINGS for edit in LISTINGS[name].suggestions[1:]),
     ("Paxos", Suggestion("", "a larger quorum", "len(self.votes) >= self.majority", "len(self.votes) > self.majority")),
     ("Paxos", Suggestion("", "no messages", "self.broadcast(Prepare(self.ballot))", "pass")),
 ]
@@ -178,7 +180,7 @@ def draw_figures(name, code):
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize(("name", "edit"), EDITS, ids=[f"{name}: {edit.question}" for name, edit in EDITS])
+@pytest.mark.parametrize(("name", "edit"), EDITS, ids=lambda value: getattr(value, "question", value))
 def test_figures_follow_an_edited_listing_without_their_captions(name, edit):
     code = edit.apply(read_code(LISTINGS[name]))
     figures = draw_figures(name, code)

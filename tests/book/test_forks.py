@@ -29,10 +29,12 @@ for page, payloads in json.loads(PAGES).items():
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("folder", sorted({path.parent for path in FIGURE_NOTEBOOKS}), ids=lambda folder: folder.name)
-def test_figures_replay_in_pyodide(folder):
-    notebooks = {path.stem: nbformat.read(path, as_version=4) for path in FIGURE_NOTEBOOKS if path.parent == folder}
+@pytest.mark.parametrize("is_isolated", [False, pytest.param(True, marks=pytest.mark.slow)])
+def test_figures_replay_in_pyodide(is_isolated):
+    notebooks = {path.name: nbformat.read(path, as_version=4) for path in FIGURE_NOTEBOOKS}
     pages = {name: [*read_payloads(notebook.cells, "figure")] for name, notebook in notebooks.items()}
+    if not is_isolated:  # Importing takes most of the time.
+        pages = {"book": [payload for payloads in pages.values() for payload in payloads]}
     assert all(pages.values())
     assert run_in_pyodide(f"PAGES = {json.dumps(pages)!r}{REPLAY}") == ""
 

@@ -38,7 +38,9 @@ class DoubleVoter(MajorityVote):
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("honest, violated", [(2, {"Agreement", "Termination"}), (3, {"Termination"})])
+@pytest.mark.parametrize(
+    "honest, violated", [(2, {"Agreement", "Termination"}), pytest.param(3, {"Termination"}, marks=pytest.mark.slow)]
+)
 def test_majority_vote_needs_three_honest_nodes_to_survive_a_liar(honest, violated):
     graph = explore(System([MajorityVote] * honest + [DoubleVoter], proposals={0: "red", 1: "blue"}))
     assert graph.complete and set(graph.violations) == violated

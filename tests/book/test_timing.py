@@ -49,7 +49,7 @@ def finishes(protocol, n, seed):
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("n", [3, 4, 5])
+@pytest.mark.parametrize("n", [3, pytest.param(4, marks=pytest.mark.slow), pytest.param(5, marks=pytest.mark.slow)])
 def test_eventually_strong_detector_is_enough_only_with_nacks(with_nack, n):
     assert all(finishes(with_nack, n, seed) for seed in range(examples(40)))
     assert not all(finishes(RotatingCoordinator, n, seed) for seed in range(40))
