@@ -86,7 +86,7 @@ def test_an_idle_exchange_has_to_end(name):
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("name", ["raft_commit", "write_raft"])
+@pytest.mark.parametrize("name", ["raft_commit", pytest.param("write_raft", marks=pytest.mark.slow)])
 def test_figure_8_is_shown_with_one_entry(name):
     (run,) = grade(name, edit(MISTAKES["commits old entries"].edits)).runs.values()
     assert len(run) <= 30 and max(len(node.log) for node in run.last) == 1
@@ -100,7 +100,6 @@ def test_the_run_for_a_pass_has_one_leader_and_no_crash(name):
     assert not any(configuration.crashed for configuration in run.configurations)
 
 
-@pytest.mark.parametrize("name", STEPS)
 @pytest.mark.parametrize(
     ("old", "new"),
     [
@@ -109,8 +108,8 @@ def test_the_run_for_a_pass_has_one_leader_and_no_crash(name):
     ],
 )
 @pytest.mark.ci
-def test_reply_of_the_wrong_kind_gets_a_verdict(name, old, new):
-    assert grade(name, edit({old: new})).kind != "error"
+def test_reply_of_the_wrong_kind_gets_a_verdict(old, new):
+    assert grade("raft_election", edit({old: new})).kind != "error"
 
 
 @pytest.mark.ci

@@ -87,7 +87,7 @@ def test_no_hint_after_decision():
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("protocol", [Coordinator, MajorityVote, TieBreakVote])
+@pytest.mark.parametrize("protocol", [Coordinator, pytest.param(MajorityVote, marks=pytest.mark.slow), TieBreakVote])
 def test_outlook_matches_exhaustive_search(protocol):
     system = System(protocol, 3, PROPOSALS, crashes=1, timeouts=None)
     graph, run = explore(system, reduce=False), Run(system)

@@ -36,9 +36,16 @@ RESTART = {"crashes": 1, "restarts": 1}
         (VotesBlindly, IN_TURN, {}, {"LeaderCompleteness": 9}, 30_000),
         (ForgetsItsVote, RIVALS, RESTART, {"ElectionSafety": 8}, 20_000),
         (ForgetsItsTerm, RIVALS, RESTART, {"ElectionSafety": 8}, 20_000),
-        (ForgetsItsLog, IN_TURN, RESTART, {"LeaderCompleteness": 11}, 100_000),
+        pytest.param(ForgetsItsLog, IN_TURN, RESTART, {"LeaderCompleteness": 11}, 100_000, marks=pytest.mark.slow),
         (AlwaysTruncates, IN_TURN, {}, {"LeaderCompleteness": 10}, 30_000),
-        (AppendsBlindly, IN_TURN, BOTH, {"LogMatching": 13, "StateMachineSafety": 13}, 200_000),
+        pytest.param(
+            AppendsBlindly,
+            IN_TURN,
+            BOTH,
+            {"LogMatching": 13, "StateMachineSafety": 13},
+            200_000,
+            marks=pytest.mark.slow,
+        ),
     ],
 )
 def test_search_finds_shortest_counterexample(protocol, candidates, faults, expected, max_states):

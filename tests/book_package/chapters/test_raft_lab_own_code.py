@@ -42,7 +42,7 @@ def find_line(code, text):
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("style", CORRECT)
+@pytest.mark.parametrize("style", ["solution", *(pytest.param(name, marks=pytest.mark.slow) for name in STYLES)])
 def test_correct_server_survives_its_leader(style):
     leader = find_leader(play(CORRECT[style]))
     actions = (45, "command"), (60, "crash", leader), (110, "command"), (115, "restart", leader)

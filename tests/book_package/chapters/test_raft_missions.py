@@ -101,10 +101,11 @@ def test_candidate_of_an_old_term_is_refused():
 
 
 @pytest.mark.ci
-def test_each_recording_is_the_start_of_the_live_run():
+@pytest.mark.parametrize("stride", [5, pytest.param(1, marks=pytest.mark.slow)])
+def test_each_recording_is_the_start_of_the_live_run(stride):
     recordings = unpack(read_stored_payload()["packed"])
     assert len(recordings) > 20
-    for recorded in recordings:
+    for recorded in recordings[::stride]:
         live = fetch_excerpt(recorded["spec"], recorded["spec"]["actions"][-1]["time"])
         end = min(recorded["end"], live["end"])
         assert summarize(recorded, end) == summarize(live, end)

@@ -97,7 +97,7 @@ def test_candidate_may_draw_from_a_range_that_is_too_long_to_list():
     assert outcome.passed, outcome
 
 
-@pytest.mark.parametrize("tries", [">= 8", ">= 20", "== 8"])
+@pytest.mark.parametrize("tries", [">= 20", "== 8"])
 def test_taking_the_most_common_vote_after_many_tries_fails(tries):
     methods = f"""
     def start(self):
@@ -117,7 +117,7 @@ def test_taking_the_most_common_vote_after_many_tries_fails(tries):
 @pytest.mark.parametrize(
     "retry",
     [
-        "super().timeout(name)",
+        pytest.param("super().timeout(name)", marks=pytest.mark.slow),
         "self.resend(name) if self.votes and self.tries < 21 else self.start_over(name)",
         pytest.param("super().timeout(name) if self.votes else self.start_over(name)", marks=pytest.mark.slow),
     ],

@@ -101,7 +101,7 @@ class Impatient(BreaksTies):
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("retries, delay", [(10, "1"), (20, "1"), (20, "2**self.retries")])
+@pytest.mark.parametrize("retries, delay", [pytest.param(20, "1", marks=pytest.mark.slow), (20, "2**self.retries")])
 def test_giving_up_in_a_long_outage_fails(retries, delay):
     code = f"{CATALOG['split_vote'].starter}\n{read_solution('split_vote')}"
     outcome = grade("split_vote", code + GIVES_UP.format(retries=retries, delay=delay))

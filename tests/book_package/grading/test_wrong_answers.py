@@ -102,19 +102,21 @@ WRONG_ANSWERS = {  # exercise -> bug -> (text in the solution, replacement, text
         "red wins": ("min(winners or values)", 'min(winners or ["red"])', "come from"),
     },
 }
+# These get past three long searches, so they go straight to the last case of `withdraw`.
+SCRIPTED = "trusts an adopted", "trusts its vote for", "waits after", "waits once", "yields once", "counts an adopted"
 
 
-def grade_variant(name, old, new):
+def grade_variant(name, old, new, case=None):
     solution = read_solution(name)
     assert old in solution
-    return grade(name, f"{CATALOG[name].starter}\n\n{solution.replace(old, new)}")
+    return grade(name, f"{CATALOG[name].starter}\n\n{solution.replace(old, new)}", case)
 
 
 @pytest.mark.ci
 @pytest.mark.parametrize(("name", "bug"), [(name, bug) for name, bugs in WRONG_ANSWERS.items() for bug in bugs])
 def test_wrong_answer_fails_with_relevant_hint(name, bug):
     old, new, hint = WRONG_ANSWERS[name][bug]
-    outcome = grade_variant(name, old, new)
+    outcome = grade_variant(name, old, new, -1 if bug.startswith(SCRIPTED) else None)
     assert outcome.kind in ("violated", "unreachable") and outcome.runs and hint in outcome.hint, outcome
 
 
@@ -133,8 +135,8 @@ def test_mistake_is_explained_in_the_words_of_its_exercise(name, bug, reason):
 @pytest.mark.ci
 @pytest.mark.parametrize(("name", "old", "new"), [
     ("hand_over", "self.value is None", "self.decided is None"),
-    ("withdraw", "if self.offered:", "if self.offered or self.decided is not None:"),
-    ("tie_break", "min(votes.values())", "votes[0]"),
+    pytest.param("withdraw", "if self.offered:", "if self.offered or self.decided:", marks=pytest.mark.slow),
+    pytest.param("tie_break", "min(votes.values())", "votes[0]", marks=pytest.mark.slow),
     ("change_a_vote", "len(votes) == len(self.nodes)", '2 * votes.count("blue") >= len(self.nodes)'),
     ("pay_once", "serial == self.done + 1", "serial > self.done"),
 ])  # fmt: skip

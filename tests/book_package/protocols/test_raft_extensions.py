@@ -129,7 +129,7 @@ def test_snapshots_preserve_safety():
 
 @pytest.mark.ci
 @pytest.mark.parametrize("protocol", [CountingRaft, CountingSnapshots])
-@pytest.mark.parametrize("seed", range(5))
+@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 5))])
 def test_retried_commands_apply_once(protocol, seed):
     adds = {4: (Add(1),) * 5, 5: (Add(10),) * 5}
     system = System([with_history(protocol)] * 4 + [Client] * 2, proposals=adds, network="lossy")

@@ -99,7 +99,7 @@ def test_which_message_answer():
     assert not find_chosen_values(run) and tuple(choosing) == QUESTIONS["which-message"].correct
 
 
-@pytest.mark.ci
+@pytest.mark.slow
 def test_how_many_splits_answer():
     question = QUESTIONS["how-many-splits"]
     splits = sum(not simulate(voting.splits_are_rare.run.system, seed).decisions for seed in range(400))

@@ -1,5 +1,7 @@
 """One-line edits that a curious reader might make, and what Check answers. Raft's listings have their own table."""
 
+import pytest
+
 AGREEMENT, VALIDITY, TERMINATION = (f"{name} is violated" for name in ("Agreement", "Validity", "Termination"))
 NO_PROGRESS, PASSED = "Not enough progress", "No violation"
 
@@ -49,4 +51,6 @@ ANSWERS = {
     ("FencedStorage", "int = 0", "int = 1"): (PASSED, ""),
     ("FencedStorage", "class Save(", "from consensus_lab import Message, Node\nclass Save("): (PASSED, ""),
 }
-EDITS = list(ANSWERS)
+# The replacements whose searches are long.
+SLOW = "> self.majority", ":", "ballot > self.promised", "self.decide(self.proposal)", "Accepted(_) if", "after=60"
+EDITS = [pytest.param(edit, marks=pytest.mark.slow) if edit[2] in SLOW else edit for edit in ANSWERS]

@@ -1,5 +1,7 @@
 """One-line edits that a curious reader might make to the Raft listings, and the headline that Check must give."""
 
+import pytest
+
 CHECK = "self.has_entry(index, request.prev_log_term)"
 COPIES = "len(self.replicas(index)) >= self.majority"
 OWN_TERM = " and self.term_at(index) == self.current_term"
@@ -32,4 +34,8 @@ HEADLINES = {
     ("CountsCopies", COPIES, f"{COPIES} and index > 1"): "Leader Completeness is violated",
     ("CountsCopies", COPIES, "False"): NO_PROGRESS,
 }
-EDITS = list(HEADLINES)  # (listing, old, new)
+# Parts of the replacements whose searches are long.
+SLOW = "theirs[1]", "self.last_index() + 1", "< self.current_term"
+EDITS = [  # (listing, old, new)
+    pytest.param(edit, marks=pytest.mark.slow) if any(part in edit[2] for part in SLOW) else edit for edit in HEADLINES
+]

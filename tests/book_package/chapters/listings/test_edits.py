@@ -91,12 +91,6 @@ def test_an_edit_gets_the_same_answer_as_from_explore(edit):
     else:  # Running out of timeouts is inconclusive for `explore`, but these requirements include their budget.
         expected = "inconclusive" if "waiting for a timer" in result["why"] else result["kind"]
         assert explore_plainly(edit[0], code, unmet[0]) == expected.replace("unreachable", "violated")
-
-
-@pytest.mark.ci
-@pytest.mark.parametrize("edit", EDITS, ids=lambda edit: f"{edit[0]}: {edit[2][:40]}")
-def test_a_failed_row_names_only_what_failed(edit):
-    result = check_listing(*edit)
     if failed := [line for status, line in result.get("lines", ()) if status == "violated"]:
         names = ("Progress",) if result["kind"] == "unreachable" else result["headline"].split()[:1]
         subjects = [re.findall(r"\w+(?:(?:, | and )[A-Z]\w+)*", line)[0] for line in failed]

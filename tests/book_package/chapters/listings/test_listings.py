@@ -32,6 +32,14 @@ def test_the_run_shows_the_code_and_can_be_forked(name):
     assert {prop["name"] for prop in fork["properties"]} >= {prop["name"] for prop in scene["properties"]}
 
 
+@pytest.mark.ci
+def test_a_pass_of_raft_says_that_it_is_not_a_proof():
+    result = check_listing("Voter")
+    text = " ".join([result["why"], *(line for _, line in result["lines"])])
+    assert result["kind"] == "passed" and "not a proof" in text and "every schedule" not in text
+    assert "This edit is safe" not in text
+
+
 @every_listing
 def test_a_renamed_class_is_an_error_that_names_it(name):
     result = check_listing(name, f"class {name}(", "class Mine(")

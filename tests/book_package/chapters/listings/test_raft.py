@@ -37,7 +37,7 @@ def test_each_suggestion_has_its_outcome(name, i):
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("edit", EDITS, ids=[f"{name}: {new}" for name, _, new in EDITS])
+@pytest.mark.parametrize("edit", EDITS, ids=lambda edit: f"{edit[0]}: {edit[2]}")
 def test_a_mistake_is_caught(edit):
     result = check_listing(*edit)
     assert result["headline"] == HEADLINES[edit]
@@ -59,14 +59,6 @@ def test_a_stall_does_not_hide_figure_8():
 def test_entries_that_look_alike_are_told_apart_by_their_terms():
     result = check_listing("Follower", "min(request.leader_commit, index)", "request.leader_commit")
     assert result["why"].startswith("At index 3, A applied NoOp from term 3 and C NoOp from term 2.")
-
-
-@pytest.mark.ci
-def test_a_pass_says_that_it_is_not_a_proof():
-    result = check_listing("Voter")
-    text = " ".join([result["why"], *(line for _, line in result["lines"])])
-    assert result["kind"] == "passed" and "not a proof" in text and "every schedule" not in text
-    assert "This edit is safe" not in text
 
 
 def test_a_search_that_hits_its_limit_does_not_pass(monkeypatch):
