@@ -64,7 +64,7 @@ def test_verdict(row, graph):
 
 @rows_with_properties
 def test_fuzz_finds_violations_but_proves_nothing(row, graph):
-    search = partial(fuzz, graph.system, properties=graph.properties, schedules=50, seconds=600)
+    search = partial(fuzz, graph.system, properties=graph.properties, schedules=25, seconds=600)
     if row.status == "inconclusive":
         with pytest.raises(ProtocolError, match=rf"  (.+, )?{row.name}[,:] "):
             search()

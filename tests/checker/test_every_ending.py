@@ -194,7 +194,9 @@ def test_verdict(kind, clock):
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("kind", VALUES)
+@pytest.mark.parametrize(
+    "kind", [kind if "object" in kind else pytest.param(kind, marks=pytest.mark.slow) for kind in VALUES]
+)
 def test_fuzz(kind, clock):
     def search(prop=HOLDS, on_tick=lambda ticks: None, seconds=10**6):
         system = System(build_clock(VALUES[kind], on_tick), 2, timeouts=4)

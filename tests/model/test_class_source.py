@@ -55,6 +55,7 @@ def test_request_handler_loads_extracted_source(notebook_output):
     assert reply["scene"]["protocol"] == "Loud" and len(reply["scene"]["steps"]) > 1
 
 
+@pytest.mark.ci
 def test_source_field_in_request_is_not_executed(notebook_output):
     request = {"type": "continue", "run": notebook_output["run"], "at": 1, "seed": 4, "source": "raise SystemExit"}
     assert "scene" in json.loads(handle_request_json(json.dumps(request), notebook_output["source"]))

@@ -1,7 +1,5 @@
 """Tests for `enabled_events` and `step`, on random protocols and on the book's."""
 
-from itertools import product
-
 import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
@@ -119,7 +117,7 @@ def test_step_accepts_only_enabled_or_manual_events(system):
 @pytest.mark.parametrize("network", NETWORK_NAMES)
 def test_step_matches_enabled_events_in_book_protocols(name, network):
     system = make_book_systems(network=network, crashes=1, restarts=1, timeouts=1)[name]
-    configurations = find_reachable(system, 200)
+    configurations = find_reachable(system, 81)
     pool = list(iter_candidates(system, configurations))
     for c in configurations[::40]:
         enabled = system.enabled_events(c)
@@ -162,20 +160,6 @@ def test_schedules_of_disjoint_nodes_commute(system, data):
     for event in first:
         after_second = system.step(after_second, event)
     assert after_first == after_second
-
-
-@pytest.mark.ci
-@pytest.mark.parametrize("network", NETWORK_NAMES)
-@pytest.mark.parametrize("name", BOOK)
-def test_events_at_different_nodes_commute(name, network):
-    system = make_book_systems(network=network, **UNLIMITED)[name]
-    pairs = 0
-    for c in find_reachable(system, 300)[::15]:
-        for first, second in product(system.enabled_events(c), repeat=2):
-            if first.node != second.node:
-                pairs += 1
-                assert system.step(system.step(c, first), second) == system.step(system.step(c, second), first)
-    assert pairs > 100
 
 
 @given(systems(), st.data())

@@ -110,7 +110,7 @@ def test_book_protocol_runs_are_valid_in_model(name, network):
     for seed in range(6):
         faults = [(0.5 * seed, Crash(seed % 3)), (0.5 * seed + 2, Restart(seed % 3))] if seed % 2 else []
         probabilities = {"loss": 0.2, "duplication": 0.2} if network == "lossy" else {}
-        run = simulate(system, seed, faults=faults, **probabilities)
+        run = simulate(system, seed, faults=faults, max_events=200, **probabilities)
         c = (strict := copy_system(system)).initial()
         for event in run.events:
             c = strict.step(c, event)

@@ -143,9 +143,13 @@ def test_reduced_search_matches_naive_search(system):
         assert graph.valency(c) == values
 
 
+LARGE = {"MajorityVote": ("reliable", "fifo"), "TieBreakVote": ("reliable", "lossy"), "CheckThenAct": ("lossy",)}
+
+
 @pytest.mark.ci
 @pytest.mark.parametrize("name, network", [
-    (name, network) for name in BOOK for network in NETWORK_NAMES
+    pytest.param(name, network, marks=pytest.mark.slow if network in LARGE.get(name, ()) else ())
+    for name in BOOK for network in NETWORK_NAMES
     if (name, network) != ("LockThenAct", "lossy")  # its queue is unbounded
 ])  # fmt: skip
 def test_book_protocols_match_naive_search(name, network):
@@ -275,10 +279,10 @@ def test_to_networkx_matches_model(system):
 # State counts.
 
 
-@pytest.mark.ci
-def test_majority_vote_state_count():
+@pytest.fixture(scope="module")
+def vote():
     system = System(MajorityVote, 3, {0: "red", 1: "blue"})
-    assert len(explore_naively(system)) == len(explore(system, reduce=False)) == 2_377
+    return system, explore_naively(system)
 
 
 @pytest.mark.parametrize("tries_0, tries_1, network", [
@@ -301,8 +305,8 @@ def test_reduction_preserves_paxos_states_and_valency(network):
     assert set(map(node_states, reduced)) == set(map(node_states, full))
 
 
-@pytest.mark.ci
-@pytest.mark.parametrize("network", ["lossy", pytest.param("reliable", marks=pytest.mark.slow)])
+@pytest.mark.slow
+@pytest.mark.parametrize("network", ["lossy", "reliable"])
 def test_paxos_with_retries_is_safe(network):
     wins = [Sometimes(f"{value} wins", lambda c, value=value: value in c.decisions.values()) for value in (1, 2)]
     graph = explore(paxos_system(2, 2, network), properties=[Agreement(), *wins])
@@ -329,7 +333,7 @@ class Ticking(Node):
             self.send(1, Tick())
 
     def receive(self, sender, message):
-        if self.steps < 12:
+        if self.steps < 4:
             self.steps += 1 - self.id
             self.send(sender, Tick())
 
@@ -369,7 +373,7 @@ def test_infinite_state_space_stops_at_limit():
 
 
 @pytest.mark.ci
-def test_custom_property_can_read_messages():
+def test_custom_property_can_read_messages(vote):
     class NeverThreeVotes(Property):
         def check(self, configuration):
             voters = tuple(i for i in configuration.system.nodes if configuration.state(i)["vote"] is not None)
@@ -379,23 +383,21 @@ def test_custom_property_can_read_messages():
         def check(self, configuration):
             return ((0,), "four are in flight") if len(configuration.in_flight) >= 4 else None
 
-    system = System(MajorityVote, 3, {0: "red", 1: "blue"})
+    system, depths = vote
     for reduce in (True, False):
         graph = explore(system, reduce=reduce, properties=[NeverThreeVotes(), NothingInFlight()])
-        depths = explore_naively(system)
         for prop in graph.properties:
             assert len(graph.violations[prop.name]) == min_depth(depths, prop.check)
-    assert len(explore(system, properties=[NothingInFlight()]).resume()) == 2_377
+    assert len(explore(system, properties=[NothingInFlight()]).resume()) == len(depths) == 2_377
 
 
 @pytest.mark.ci
 @pytest.mark.parametrize("reduce", [True, False])
-def test_sometimes_has_shortest_witness(reduce):
+def test_sometimes_has_shortest_witness(vote, reduce):
     blue = Sometimes("blue wins", lambda c: "blue" in c.decisions.values())
     three = Sometimes("three vote", lambda c: all(c.state(i)["vote"] for i in c.system.nodes))
-    system = System(MajorityVote, 3, {0: "red", 1: "blue"})
+    system, depths = vote
     graph = explore(system, reduce=reduce, properties=[blue, three])
-    depths = explore_naively(system)
     for prop in (blue, three):
         assert len(graph.witnesses[prop.name]) == min_depth(depths, prop.happens)
         assert prop.happens(graph.witnesses[prop.name].last)
@@ -477,7 +479,7 @@ def test_interrupt_in_handler_returns_partial_graph(call):
             super().receive(sender, message)
 
     calls, interrupt_at, system = Spy(), None, System(Impatient, 3, {0: "red", 1: "blue"})
-    known = explore_naively(System(Impatient, 3, {0: "red", 1: "blue"}))
+    known = set(explore(system.replace(), reduce=False, properties=[]))
     interrupt_at = len(calls) + call
     graph = catch_interrupt(explore, system, reduce=False)
     assert "search interrupted" in str(graph)

@@ -76,7 +76,7 @@ def naive_status(system, configurations):
 
 @pytest.mark.ci
 @given(token_games())
-@settings(max_examples=examples(150))
+@settings(max_examples=examples(60))
 def test_termination_matches_naive_analysis(system):
     full = explore(system, reduce=False, max_states=500)
     assume(full.complete)

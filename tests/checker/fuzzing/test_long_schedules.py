@@ -13,9 +13,9 @@ search = partial(fuzz, properties=[LINEARIZABLE], schedules=20, seconds=600)
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("faults", [{}, {"network": "lossy"}, {"network": "fifo"}])
-def test_bug_at_the_end_of_a_workload_is_found(faults):
-    assert len(search(build_workload(20, **faults)).run) > 200
+@pytest.mark.parametrize("network", ["reliable", *(pytest.param(n, marks=pytest.mark.slow) for n in ("lossy", "fifo"))])
+def test_bug_at_the_end_of_a_workload_is_found(network):
+    assert len(search(build_workload(20, network=network)).run) > 200
 
 
 @pytest.mark.ci

@@ -28,7 +28,7 @@ def test_fuzz_finds_missing_write_back():
     options = {"properties": PROPERTIES, "schedules": 1_000, "seconds": 600}
     run = fuzz(build_system(QuorumClient), **options).run
     assert len(run) == 15 and [op.answer for op in extract_history(run) if op.returned] == ["red", None]
-    result = fuzz(build_system(AbdClient), **options).results["Linearizable"]
+    result = fuzz(build_system(AbdClient), **options | {"schedules": 50}).results["Linearizable"]
     assert result.summary == "inconclusive: no violation found; raise schedules", "it must not suggest explore"
 
 

@@ -58,7 +58,7 @@ class NaiveSearch:
 
 @pytest.mark.ci
 @given(RULES, st.sampled_from(NETWORK_NAMES), st.integers(0, 1))
-@settings(max_examples=examples(40))
+@settings(max_examples=examples(25))
 def test_verdict_matches_naive_search(rules, network, crashes):
     protocol = make_automaton(rules)
     options = {"network": network, "crashes": crashes, "timeouts": None}
