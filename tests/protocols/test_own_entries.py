@@ -127,7 +127,7 @@ def test_entry_that_changes_in_place_is_caught_even_if_it_changes_back():
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("value", [["milk"], {"milk": [1], "eggs": 2}, {"milk"}, (1, []), Batch([1]), FrozenBatch([1])])
+@pytest.mark.parametrize("value", [[{"milk": [1], "eggs": 2}, {"milk"}, Batch([1])], (1, [], FrozenBatch([1]))])
 @pytest.mark.parametrize("protocol", [Raft, MultiPaxos, ReplicatedLog])
 def test_put_stores_a_mutable_value(protocol, value):
     commands = Put("cart", value), Put("x", 1), Get("cart")

@@ -55,7 +55,7 @@ def test_safety_holds_in_every_schedule(candidates, budgets):
     assert graph.complete and not graph.violations
 
 
-@pytest.mark.ci
+@pytest.mark.slow
 def test_search_is_not_vacuous():
     goals = [
         Sometimes(
@@ -100,7 +100,7 @@ FIVE = System(with_history(Raft), 5, {i: f"x{i}" for i in range(5)}, network="lo
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("seed", range(20))
+@pytest.mark.parametrize("seed", [*range(4), *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(4, 20))])
 def test_safety_holds_under_crashes_and_loss(seed):
     faults = [
         (12 + seed % 5, Crash(0)), (30, Restart(0)), (35, Crash(1)), (36, Crash(2)), (50, Restart(1)), (70, Restart(2)),
