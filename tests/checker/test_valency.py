@@ -24,7 +24,7 @@ SMALL = [
 cached_explore = cache(explore)
 
 
-@settings(max_examples=30, deadline=None)
+@settings(max_examples=60, deadline=None)
 @given(runs(among=SMALL))
 def test_valencies_match_exhaustive_search(run):
     if any(type(event).__name__ in ("Drop", "Duplicate") for event in run.events) or "violet" in run.last.proposed:

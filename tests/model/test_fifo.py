@@ -93,7 +93,7 @@ def test_fifo_run_round_trips_through_json():
     assert Run.from_json(run.to_json(), Recorder).system.network.name == "fifo"
 
 
-@pytest.mark.parametrize("seed", range(15))
+@pytest.mark.parametrize("seed", range(40))
 def test_simulation_preserves_order(seed):
     faults = [
         (0.5, Crash(2)), (2.0, Restart(2)), (2.5, Crash(2)), (4.0, Restart(2)), Partition(0.0, 1.0, [{1}, {0, 2}]),

@@ -72,7 +72,7 @@ def test_states_differing_in_type_are_distinct(before, after, network):
         graph = explore(system, reduce=reduce)
         assert graph.valency(system.initial()) == {"matched"}
         assert len(graph) == len(naive) or reduce
-    for seed in range(3):
+    for seed in range(6):
         simulation = Simulation(system, seed)
         simulation.run()
         run = simulation.to_run()

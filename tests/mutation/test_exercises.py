@@ -20,7 +20,7 @@ def test_only_harmless_mutants_pass(name):
     assert mutants and passed == TARGETS[name].survivors.keys()
 
 
-@pytest.mark.slow
+@pytest.mark.ci
 @pytest.mark.parametrize("name", TARGETS)
 def test_listed_survivors_are_mutants(name):
     assert TARGETS[name].survivors.keys() <= generate_mutants(read_solution(name)).keys()

@@ -162,7 +162,7 @@ def test_forced_timeout_fires_at_once():
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", range(10))
 def test_random_actions_preserve_the_past_and_respect_cuts(seed):
     rng, actions, is_down = random.Random(seed), [], [False] * 5
     for time in range(14, 110, 4):

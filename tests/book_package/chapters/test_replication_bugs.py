@@ -37,7 +37,7 @@ def test_applying_past_gap_violates_same_states(protocol, expected):
     assert counterexample_lengths(System([within(protocol, 1)] * 3 + [Client], proposals=proposals)) == expected
 
 
-@pytest.mark.slow
+@pytest.mark.ci
 def test_applying_past_gaps_diverges_final_states():
     def finals(protocol):
         system = System([protocol] * 3 + [Client], proposals={3: tuple(Put(key, 1) for key in "uvwxyz")})
@@ -113,7 +113,7 @@ def read_behind_a_partition(protocol, seed):
 
 
 def test_read_is_not_stale_behind_partition():
-    for seed in range(3):
+    for seed in range(10):
         run = read_behind_a_partition(MultiPaxos, seed)
         assert run.last.state(3)["answers"][-1] == (2, Get("x"), 2)
         assert not run.check([Linearizable(KeyValue())])

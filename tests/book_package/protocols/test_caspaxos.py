@@ -80,7 +80,7 @@ def test_soak_detects_duplicate_changes():
 
 @pytest.mark.parametrize("n", [1, 2, 3, 4, 5])
 def test_all_nodes_decide_first_command(n):
-    for seed in range(2):
+    for seed in range(5):
         run = simulate(System(Register, n, {0: "red", n - 1: "blue"}), seed)
         assert len(run.decisions) == n and not run.violations
 
@@ -99,7 +99,7 @@ def test_read_returns_last_write():
 
 def test_value_survives_writer_crash():
     system = System([Register] * 3 + [Client], proposals={3: (Write(1), Read())})
-    for seed in range(5):
+    for seed in range(20):
         run = simulate(system, seed, faults=[(5.0, Crash(0)), (200.0, Restart(0)), (201.0, Crash(1))])
         assert answers(run, 3) == [1, 1] and not run.check(SAFETY)
 

@@ -34,8 +34,9 @@ def read_behind_partition(protocol, seed) -> Run:
 @pytest.mark.parametrize("protocol, stale", [
     (Raft, False), (LocalReadRaft, True), (QuorumReadRaft, False), (LeaseReadRaft, False), (SlowClockRaft, True),
 ])  # fmt: skip
-def test_only_local_reads_and_slow_clocks_are_stale(protocol, stale):
-    run = read_behind_partition(protocol, seed=0)
+@pytest.mark.parametrize("seed", range(3))
+def test_only_local_reads_and_slow_clocks_are_stale(protocol, stale, seed):
+    run = read_behind_partition(protocol, seed)
     assert [answer for _, _, answer in run.last.state(READER)["answers"]] == ["red", "red" if stale else "blue"]
     assert bool(linearize(extract_history(run), state_machines.RegisterMachine())) is not stale
 

@@ -20,7 +20,7 @@ def test_bug_that_needs_a_stale_node_is_usually_found():
 @pytest.mark.parametrize("scheduler_class", [RandomScheduler, LeaderScheduler])
 def test_schedule_delivers_every_message_before_it_ends(scheduler_class):
     system = System(MajorityVote, 4, {0: "red"}, crashes=1)  # Its longest run fits in the shortest schedule.
-    for seed in range(30):
+    for seed in range(100):
         scheduler = scheduler_class(system, Random(seed), max_events=100)
         while scheduler.step():
             assert scheduler.can_continue() != scheduler.last.is_quiescent()
