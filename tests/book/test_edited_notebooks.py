@@ -100,7 +100,7 @@ def test_figures_keep_their_captions_when_they_are_run_again(page):
         ("consensus", "Ask the coordinator", "seed=1", "seed=2"),
         ("voting", "A split vote", "n=4", "n=5"),
         ("flp", "A run that never decides", "constant(7)", "constant(1)"),
-        ("paxos", "A restart", "delay_accept(ForgetsPromise", "delay_accept(Paxos"),
+        ("paxos", "A restart", "delay_accept(ForgetsPromise", "delay_accept(protocols.Paxos"),
         ("paxos", "The two phases of Paxos", "max(reported)[1]", "min(reported)[1]"),  # the run stays the same
         ("replication", "An ordinary election", "Raft, 5", "Raft, 3"),
         ("deeper/flp_proof", "B's input is", 'in "red", "blue"', 'in "red", "amber"'),  # B never proposes it
@@ -110,6 +110,16 @@ def test_figures_keep_their_captions_when_they_are_run_again(page):
 def test_changed_run_or_code_has_automatic_captions(page, title, old, new):
     assert not draw(page, title).payload["about"]
     assert_has_only_automatic_captions(draw(page, title, (old, new)))
+
+
+def test_paxos_figures_above_the_listing_keep_their_captions_after_it_has_run():
+    cells, namespace = list_code_cells("paxos"), {"__name__": "__main__"}
+    listing = next(cell for cell in cells if cell.source.startswith("class Paxos("))
+    above = cells[: cells.index(listing)]
+    figures = [cell for cell in above if "Paxos" in cell.source and any(read_payloads([cell], "figure"))]
+    for cell in *find_dependencies(figures[0].source, above), listing:
+        run_figure_cell(cell, namespace)
+    assert [run_figure_cell(cell, namespace).payload["about"] for cell in figures] == ["", ""]
 
 
 def test_comments_and_options_leave_the_captions():

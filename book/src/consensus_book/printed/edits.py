@@ -5,18 +5,20 @@ handler to change one line of it. `consensus_book.chapters.paxos.bugs` has examp
 """
 
 import inspect
+import re
 import sys
 from collections.abc import Callable
 from typing import Any
 
 from consensus_lab.user_code import register_source
 
+_CLASS_DOCSTRING = re.compile(r'^    """.*?"""\n\n', re.MULTILINE | re.DOTALL)  # A method's is indented further.
 _EDITED_SOURCES: dict[type, str] = {}
 
 
 def get_source(cls: type) -> str:
-    """Return the source of a class, whether it is an ordinary one or `edit` has defined it."""
-    return _EDITED_SOURCES.get(cls) or inspect.getsource(cls)
+    """Return the source of a class without its docstring, whether it is an ordinary one or `edit` has defined it."""
+    return _EDITED_SOURCES.get(cls) or _CLASS_DOCSTRING.sub("", inspect.getsource(cls))
 
 
 def edit(original: type, *replacements: tuple[str, str]) -> Callable[[type], Any]:
