@@ -1,7 +1,7 @@
 """Readers' drafts are stored under these names, so removing or changing one would orphan their code."""
 
 from consensus_book.catalog import CATALOG, LISTINGS
-from consensus_book.grading.playground import RETIRED_TEMPLATES, TEMPLATES
+from consensus_book.grading.playground import TEMPLATES
 
 PUBLISHED_EXERCISES = """
     hand_over single_coordinator off_by_one tie_break change_a_vote split_vote one_sided_round paxos_acceptor
@@ -10,7 +10,6 @@ PUBLISHED_EXERCISES = """
 """.split()
 PUBLISHED_TEMPLATES = """
     empty first_heard constant unanimous coordinator two_phase_commit majority tie_break gossip_min ring echo paxos
-    raft
 """.split()
 PUBLISHED_SUGGESTIONS = {
     "Coordinator": ["take-every-request", "lowest-id", "ask-every-node"],
@@ -27,7 +26,7 @@ PUBLISHED_SUGGESTIONS = {
 
 
 def test_published_names_still_exist():
-    assert set(PUBLISHED_EXERCISES) <= set(CATALOG) and set(PUBLISHED_TEMPLATES) <= {*TEMPLATES, *RETIRED_TEMPLATES}
+    assert set(PUBLISHED_EXERCISES) <= set(CATALOG) and set(PUBLISHED_TEMPLATES) <= set(TEMPLATES)
     assert TEMPLATES[0] == PUBLISHED_TEMPLATES[0]  # The first template's draft has no name.
     for listing, names in PUBLISHED_SUGGESTIONS.items():
         assert set(names) <= {suggestion.name for suggestion in LISTINGS[listing].suggestions}

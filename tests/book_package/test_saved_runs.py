@@ -1,4 +1,4 @@
-"""Links to runs that were saved from earlier editions of the book still open, unless their messages have changed."""
+"""Links to runs that were saved from the first release still open, unless their messages have changed."""
 
 import json
 import subprocess

@@ -116,12 +116,3 @@ def test_backups_are_limited_but_the_first_and_the_latest_are_kept(page, harness
         enter_code(page, code)
     kept = page.evaluate("key => JSON.parse(localStorage[key]).backups", key)
     assert len(kept) == 50 and {"# 0", "# 50", "pass", "# one more"} <= set(kept)
-
-
-def test_draft_of_a_retired_template_can_be_restored(page, site):
-    open_page(page, site)
-    enter_code(page, "# mine")
-    page.evaluate("text => localStorage['consensus-lab exercise playground raft'] = JSON.stringify({text})", DRAFT)
-    for _ in range(2):
-        open_page(page, site)
-    assert [download_code(page), restore(page), restore(page)] == ["# mine", DRAFT, "# mine"]

@@ -126,10 +126,9 @@ def test_edit_is_kept_and_marked_while_the_chapter_shows_the_original(site, page
 
 
 def test_draft_of_a_suggested_edit_survives_a_new_wording(site, page):
-    """It starts under the question, where earlier editions kept it."""
     question = LISTINGS["Coordinator"].suggestions[0].question
     page.goto(f"{site}/book/glossary.html")
-    stored = [f"consensus-lab exercise Coordinator {question}", json.dumps({"text": "# mine"})]
+    stored = ["consensus-lab exercise Coordinator take-every-request", json.dumps({"text": "# mine"})]
     page.evaluate("stored => localStorage.setItem(...stored)", stored)
     load_page(page, f"{site}/book/consensus.html")
     assert download_code(open_editor(page, "Coordinator", question)) == "# mine"

@@ -20,7 +20,7 @@ const SAVE_EVENT = "consensus-lab-draft";
 /** Every keystroke saves a draft's backups too, and all drafts share about 5 MB. */
 const MAX_BACKUPS = 50;
 
-export type TemplateId = Pick<Template, "name" | "title">;
+export type TemplateId = Pick<Template, "name">;
 
 interface Saved {
   /** Null if the reader hasn't changed the code. */
@@ -40,7 +40,6 @@ const sanitize = ({ text, property, backups, passed }: Record<string, unknown>):
   passed: typeof passed === "string" ? passed : null,
 });
 
-const openStore = (key: string) => createStore("localStorage", key, sanitize);
 const isSame = (a: Saved, b: Saved) => JSON.stringify(a) === JSON.stringify(b);
 
 /** Add the code of `other`, which is about to be replaced, to the backups of `saved`. */
@@ -57,7 +56,7 @@ export function backUp(saved: Saved, other: Saved): Saved {
 
 /** One storage key, which other tabs may write too. */
 function createSlot(key: string) {
-  const store = openStore(key);
+  const store = createStore("localStorage", key, sanitize);
   let stored = store.read(); // what this tab last saw in storage
   const current = signal(stored);
   const isSaved = signal(true); // false if storage is full or disabled
@@ -104,33 +103,8 @@ const slots = new Map<string, ReturnType<typeof createSlot>>();
  */
 export function openSlot(name: string, template: TemplateId) {
   const key = `exercise ${name} ${template.name}`.trim();
-  if (!slots.has(key)) {
-    // Earlier editions kept the draft of a suggested edit under its question.
-    if (template.title) moveDraft(`exercise ${name} ${template.title}`, key);
-    slots.set(key, createSlot(key));
-  }
+  if (!slots.has(key)) slots.set(key, createSlot(key));
   return slots.get(key)!;
-}
-
-/** Move a stored draft to a key that has none. The original stays if the copy can't be saved. */
-function moveDraft(from: string, to: string) {
-  const source = openStore(from);
-  const target = openStore(to);
-  const empty = sanitize({});
-  const draft = source.read();
-  if (isSame(draft, empty) || !isSame(target.read(), empty)) return;
-  target.write(draft);
-  if (isSame(target.read(), draft)) source.write(empty);
-}
-
-/** Turn the draft of a template that is no longer offered into backups of the first template. */
-export function rescueDraft(name: string, retired: string) {
-  const source = openStore(`exercise ${name} ${retired}`);
-  const draft = source.read();
-  if (draft.text === null && !draft.backups.length) return;
-  const target = openSlot(name, { name: "" });
-  target.save(backUp(target.current.peek(), draft));
-  if (target.isSaved.peek()) source.write(sanitize({}));
 }
 
 const syncDrafts = () => slots.forEach((slot) => slot.sync());

@@ -15,7 +15,6 @@ import { createStore } from "#lab/shared/store.ts";
 import type { Handle } from "#lab/ui/mount.tsx";
 import type { Request } from "#lab/ui/services.ts";
 import type { Ask, Tasks } from "#lab/ui/tasks.ts";
-import { rescueDraft } from "./draft_storage.ts";
 import { openDraft } from "./drafts.ts";
 import type {
   CheckReply,
@@ -79,7 +78,6 @@ async function askStepwise(ask: Ask, request: Request, label: string): Promise<C
 /** Create the model. It opens at the template named `start`, or else at the reader's last choice. */
 export function createModel(payload: ExercisePayload, tasks: Tasks, start?: string) {
   const { name, templates, follows, original, budgets } = payload;
-  for (const retired of payload.retired_templates ?? []) rescueDraft(name, retired);
   const lastChoice = createStore("localStorage", `template ${name}`, (stored) => stored);
   const isExercise = !!payload.class_name; // Elsewhere, a pass completes no task.
   const template = signal(templates[0]);

@@ -17,8 +17,6 @@ export interface ExercisePayload {
   task: string;
   /** The starter code comes first. */
   templates: Template[];
-  /** The names of templates that earlier editions had. */
-  retired_templates?: string[];
   /** The title of a page to keep open, and its path without a suffix. */
   reference?: [title: string, path: string];
   /** For a listing, its printed code, and the code that defines the names which it takes from earlier cells. */

@@ -104,4 +104,3 @@ class ExercisePayload(TypedDict):
     # For the playground.
     budgets: NotRequired[Sequence[Setting]]  # the menus of its form
     example: NotRequired[str]  # of a custom property
-    retired_templates: NotRequired[Sequence[str]]  # the names of templates that earlier editions had
