@@ -28,7 +28,7 @@ class Ballots(Node):
     durable = ("promised", "accepted")
 
     def propose(self, value: Any) -> None:
-        if self.decided is None:
+        if self.client_value is None and self.decided is None:
             self.client_value = value
             self.start_ballot()
 

@@ -10,8 +10,9 @@ class Failover(Coordinator):
     request: object = None
 
     def propose(self, value):
-        self.request = value
-        self.set_timer("no answer", after=5)
+        if self.request is None:
+            self.request = value
+            self.set_timer("no answer", after=5)
         super().propose(value)
 
     def timeout(self, name):

@@ -12,7 +12,8 @@ class Unanimous(Node):
     heard: dict = {}  # node -> value
 
     def propose(self, value):
-        self.broadcast(Say(value))
+        if self.id not in self.heard:
+            self.broadcast(Say(value))
 
     def receive(self, sender, message):
         self.heard[sender] = message.value

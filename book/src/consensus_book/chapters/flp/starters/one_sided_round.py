@@ -7,9 +7,12 @@ class Voted(Message):
 
 class Round(Node):
     votes: list = []
+    has_voted: bool = False
 
     def propose(self, value):
-        self.broadcast(Voted(value))
+        if not self.has_voted:
+            self.has_voted = True
+            self.broadcast(Voted(value))
 
     def receive(self, sender, message):
         if len(self.votes) == self.majority:
