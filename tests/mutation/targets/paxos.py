@@ -43,6 +43,7 @@ WHOLE_SURVIVORS = {
         f"promised: {PROMISED} (0, 0)  →  {PROMISED} {first}": "ballots start above the first promise, whatever it is"
         for first in ((-1, 0), (1, 0), (0, -1), (0, 1))
     },
+    "propose: if self.client_value is None:  →  if True:": "a repeated request only starts another ballot",
     "start_ballot: if self.decided is None:  →  if True:": "another ballot adopts the chosen value",
     f"start_ballot: {BALLOT.format(1)}  →  {BALLOT.format(2)}": "rounds may be skipped",
     "receive: self.clear_timer('retry')  →  (left out)": "a timeout after the decision does nothing",
