@@ -1,17 +1,17 @@
 format: jb-book
-root: book/intro
+root: book/00_intro
 parts:
   - caption: Chapters
     numbered: 1
     chapters:
-      - file: book/consensus
-      - file: book/voting
-      - file: book/flp
-      - file: book/paxos
-      - file: book/replication
+      - file: book/01_consensus
+      - file: book/02_voting
+      - file: book/03_flp
+      - file: book/04_paxos
+      - file: book/05_replication
         sections:
-          - file: book/raft_rules
-          - file: book/building_on_the_log
+          - file: book/05a_raft_rules
+          - file: book/05b_building_on_the_log
   - caption: Playgrounds
     chapters:
       - file: book/derive_paxos

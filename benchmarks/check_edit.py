@@ -29,7 +29,7 @@ def open_playground(page, site):
 
 
 def open_edited_paxos(page, site):
-    page.goto(f"{site}/book/paxos.html")
+    page.goto(f"{site}/book/04_paxos.html")
     buttons = page.locator("[data-widget=listing]").first
     scroll_to_widget(buttons)
     code = page.locator(".cell:has([data-widget=listing]) pre").first.inner_text()

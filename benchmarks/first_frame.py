@@ -27,7 +27,7 @@ from tools.serve import Handler
 ROUNDS = 7
 CPU_SLOWDOWN, BITS_PER_SECOND, LATENCY_MS = 4, 12_000_000, 40
 PHONE = {"viewport": {"width": 390, "height": 844}, "device_scale_factor": 2, "is_mobile": True, "has_touch": True}
-PAGES = ("intro", "raft_playground", "consensus", "voting", "flp", "paxos", "replication")
+PAGES = ("00_intro", "raft_playground", "01_consensus", "02_voting", "03_flp", "04_paxos", "05_replication")
 ANIMATED = ":is([data-widget=figure], [data-widget=stage], [data-widget=raft_lab])"
 FIGURE = f'{ANIMATED} svg[role="group"] :is(circle, .node)'
 SCROLL_TO_FIGURE = f"""addEventListener("DOMContentLoaded", () =>

@@ -12,7 +12,7 @@ BASE_DIRS = (ROOT, ROOT / "consensus_lab", ROOT / "consensus_lab/protocols", ROO
 
 @pytest.mark.parametrize("document", DOCUMENTS, ids=lambda path: path.name)
 def test_mentioned_paths_exist(document):
-    paths = re.findall(r"`([a-z_./-]+/[a-z_./-]*)`", document.read_text(encoding="utf-8"))
+    paths = re.findall(r"`([a-z_./-]+/[a-z0-9_./-]*)`", document.read_text(encoding="utf-8"))
     # What Git ignores is generated, so a new clone doesn't have it.
     generated = tuple(line.strip("/") for line in (ROOT / ".gitignore").read_text(encoding="utf-8").split())
     sources = [path for path in paths if not path.startswith(generated)]

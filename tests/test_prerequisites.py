@@ -106,4 +106,4 @@ def test_pytest_runs_what_it_can_and_says_in_one_line_what_the_rest_needs():
 @pytest.mark.ci
 def test_nbval_needs_no_development_tools():
     result = run_without_development_tools("--collect-only", "--nbval", "book/")
-    assert result.returncode == 0 and "paxos.ipynb" in result.stdout
+    assert result.returncode == 0 and "04_paxos.ipynb" in result.stdout

@@ -4,7 +4,7 @@ The kernel and the widgets are served as wheels, listed in a Pyodide lock file s
 installing anything. Compiled packages, such as matplotlib, come from Pyodide's CDN.
 
 JupyterLite saves a notebook in the browser as soon as a cell has run, and from then on prefers that copy to the site's.
-So a notebook's name includes the book's edition, as in ``paxos-4623dab0.ipynb``. A folder for each edition wouldn't do:
+So a notebook's name has the book's edition, as in ``04_paxos-4623dab0.ipynb``. A folder for each edition wouldn't do:
 JupyterLite confuses the sessions of two notebooks with the same name, and hides the files in a folder that is gone.
 """
 

@@ -13,7 +13,15 @@ from consensus_lab import ProtocolError
 
 BOOK = Path(__file__).resolve().parent.parent / "book"
 PRINTED = BOOK / "src" / "consensus_book" / "printed"
-CHAPTERS = "consensus", "voting", "flp", "paxos", "replication", "raft_rules", "building_on_the_log"
+CHAPTERS = (
+    "01_consensus",
+    "02_voting",
+    "03_flp",
+    "04_paxos",
+    "05_replication",
+    "05a_raft_rules",
+    "05b_building_on_the_log",
+)
 SUBCLASS = re.compile(r"^class (\w+)\(", re.MULTILINE)
 
 

@@ -109,7 +109,7 @@ jobs:
       - name: Run a chapter
         run: |
           ${{ matrix.activate }}
-          pytest --nbval book/voting.ipynb
+          pytest --nbval book/02_voting.ipynb
       - name: Grade an answer
         run: |
           ${{ matrix.activate }}

@@ -4,8 +4,8 @@ Pages are also read in JupyterLab and on GitHub, so they use Markdown that needs
 
 - ``[[Lamport, 2001](URL)]`` and ``[Lamport (2001)](URL)`` cite the entry of ``references.bib`` that has this URL.
 - ``[text](glossary.md#split-vote)`` refers to the term under that heading of the glossary.
-- ``[text](paxos.ipynb#Why-Paxos-is-safe)`` spells the heading as JupyterLab does.
-- ``[text](paxos.ipynb#edit=oldest-vote)`` opens a listing's editor at the suggested edit with that name.
+- ``[text](04_paxos.ipynb#Why-Paxos-is-safe)`` spells the heading as JupyterLab does.
+- ``[text](04_paxos.ipynb#edit=oldest-vote)`` opens a listing's editor at the suggested edit with that name.
 - ``[text](../docs/teaching.md)`` leads out of ``book/``, to the repository; see ``tools/repository.py``.
 
 This extension rewrites them to MyST as Sphinx reads each page.

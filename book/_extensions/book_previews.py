@@ -55,7 +55,7 @@ def find_preview(env, pagename):
         if name in PREVIEWS:
             return name
         pagename, _previous, _next = relations[pagename]
-    return "intro"
+    return "00_intro"
 
 
 def add_card(app, pagename, templatename, context, doctree):

@@ -1,6 +1,6 @@
 """List the answers that the book and its graders give: ``python -m tests.answers.record [SECTION ...]``.
 
-This updates the named sections of ``answers.txt``, such as ``page:voting``, or by default all of them. It also removes
+This updates the named sections of ``answers.txt``, such as ``page:03_flp``, or by default all of them. It also removes
 those that no longer exist. A section is a page, an exercise, a listing or a template of the playground, and it has one
 line for each of these:
 
@@ -159,7 +159,9 @@ def update_answers(sections):
 
 def main():
     parser = argparse.ArgumentParser(COMMAND, description="Record the answers that the book and its graders give.")
-    parser.add_argument("sections", nargs="*", metavar="SECTION", help="such as page:voting; by default, all of them")
+    parser.add_argument(
+        "sections", nargs="*", metavar="SECTION", help="such as page:02_voting; by default, all of them"
+    )
     parser.add_argument("--print", choices=SECTIONS, metavar="SECTION", help="print a section instead of recording it")
     options = parser.parse_args()
     if options.print:

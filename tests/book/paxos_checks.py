@@ -7,7 +7,7 @@ import nbformat
 from consensus_lab import Agreement, System, explore
 from consensus_lab.protocols.paxos import within
 
-CHAPTER = Path(__file__).resolve().parents[2] / "book" / "paxos.ipynb"
+CHAPTER = Path(__file__).resolve().parents[2] / "book" / "04_paxos.ipynb"
 CELLS = [cell.source for cell in nbformat.read(CHAPTER, as_version=4).cells if cell.cell_type == "code"]
 LISTING = next(cell for cell in CELLS if cell.startswith("class Paxos"))
 PROPOSALS = {0: "red", 1: "blue"}

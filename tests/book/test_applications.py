@@ -39,16 +39,16 @@ class Chapter:
 
 @pytest.fixture(scope="module")
 def paxos():
-    return Chapter("paxos", "Order, Paxos, A")
+    return Chapter("04_paxos", "Order, Paxos, A")
 
 
 @pytest.fixture(scope="module")
 def replication():
-    return Chapter("replication", "Account, Replica")
+    return Chapter("05_replication", "Account, Replica")
 
 
 def test_order_is_that_of_chapter_1(paxos):
-    assert any(paxos.sources["paxos-order"] in cell.source for cell in read_cells("consensus"))
+    assert any(paxos.sources["paxos-order"] in cell.source for cell in read_cells("01_consensus"))
 
 
 @pytest.mark.parametrize("seeds", SEEDS)
@@ -104,7 +104,7 @@ def test_retry_withdraws_twice_whatever_ran_before(replication, crashes):
 
 def test_replica_runs_on_the_variable_of_chapter_1_and_catches_up_when_it_submits(replication):
     chapter = replication.variables
-    write_once = load_variables("consensus", "WriteOnce").WriteOnce
+    write_once = load_variables("01_consensus", "WriteOnce").WriteOnce
     log = [write_once(), write_once()]
     first, second = (chapter.Replica(chapter.Account(), log) for _ in range(2))
     first.submit(Add(5))
@@ -162,7 +162,9 @@ def test_bank_counts_the_commands_that_it_has_no_time_for(replication):
 
 
 def test_figure_of_the_bank_tells_who_finished_the_withdrawal():
-    (figure,) = read_payloads([cell for cell in read_cells("replication") if cell.id == "replication-bank"], "figure")
+    (figure,) = read_payloads(
+        [cell for cell in read_cells("05_replication") if cell.id == "replication-bank"], "figure"
+    )
     [[moments]] = figure["moments"]
     assert "B commits Add -70 and a no-op, and answers D." in [moment["text"] for moment in moments]
 

@@ -45,13 +45,13 @@ def load_experiment(page, name, first_seed, **overrides):
 
 @pytest.mark.parametrize(("first_seed", "distribution"), [(1000, exponential), (2000, large_jitter)])
 def test_longer_timeout_makes_tie_break_disagree_less_often(first_seed, distribution):
-    try_timeout = load_experiment("voting", "try_timeout", first_seed, delay=distribution(1))
+    try_timeout = load_experiment("02_voting", "try_timeout", first_seed, delay=distribution(1))
     assert try_timeout(timeout=0.5)["Runs that disagree"] >= 10
     assert try_timeout(timeout=8)["Runs that disagree"] <= 1
 
 
 def test_slower_network_cancels_out_longer_timeout():
-    try_timeout = load_experiment("voting", "try_timeout", first_seed=3000)
+    try_timeout = load_experiment("02_voting", "try_timeout", first_seed=3000)
     assert try_timeout(timeout=8, mean_delay=8) == try_timeout(timeout=1, mean_delay=1)
 
 
@@ -98,7 +98,7 @@ def test_loss_narrows_range_of_good_election_timeouts(first_seed, distribution):
     ("first_seed", "distribution"), [(1000, small_jitter), (2000, large_jitter), (3000, exponential)]
 )
 def test_wider_spread_makes_split_votes_rarer_but_not_rare(first_seed, distribution):
-    simulate_failover = load_experiment("replication", "simulate_failover", 0, delay=distribution(1))
+    simulate_failover = load_experiment("05_replication", "simulate_failover", 0, delay=distribution(1))
 
     def measure_failure_rate(spread):
         runs = [simulate_failover(spread, first_seed + seed, 25 + spread)[0] for seed in range(200)]
@@ -154,7 +154,7 @@ def test_fuzzer_finds_forgotten_vote_with_other_seeds():
 
 @pytest.mark.parametrize("seed", range(1000, 1010))
 def test_coordinator_matters_only_until_the_first_request_arrives(seed):
-    crash_one = load_experiment("consensus", "crash_one", seed, delay=exponential(1))
+    crash_one = load_experiment("01_consensus", "crash_one", seed, delay=exponential(1))
     for node in "ABC":
         run = crash_one(node, crash_time=0.5)
         has_arrived = any(isinstance(event, Deliver) for event in run.events)
@@ -163,7 +163,7 @@ def test_coordinator_matters_only_until_the_first_request_arrives(seed):
 
 @pytest.mark.parametrize("distribution", [large_jitter, exponential])
 def test_five_nodes_need_a_crash_to_split(distribution):
-    hold_vote = load_experiment("voting", "hold_vote", 1000, delay=distribution(1))
+    hold_vote = load_experiment("02_voting", "hold_vote", 1000, delay=distribution(1))
 
     def count_splits(nodes, crashes):
         return sum(not hold_vote(nodes, crashes, seed).decisions for seed in range(30))
@@ -174,7 +174,7 @@ def test_five_nodes_need_a_crash_to_split(distribution):
 
 @pytest.mark.parametrize("seed", range(1000, 1005))
 def test_round_needs_three_message_delays(seed):
-    rotate = load_experiment("flp", "rotate", seed, delay=small_jitter(1))
+    rotate = load_experiment("03_flp", "rotate", seed, delay=small_jitter(1))
     assert not rotate(timeout=2.5).decisions
     assert rotate(timeout=3.5).decisions
 
@@ -183,7 +183,7 @@ def test_round_needs_three_message_delays(seed):
     ("first_seed", "distribution"), [(1000, large_jitter), (2000, large_jitter), (3000, exponential)]
 )
 def test_more_proposers_need_more_backoff(first_seed, distribution):
-    backoff = load_experiment("paxos", "backoff", first_seed, delay=distribution(1))
+    backoff = load_experiment("04_paxos", "backoff", first_seed, delay=distribution(1))
     decided = "Decided by time 12 (%)"
     assert backoff(0.1, proposers=2)[decided] > 50
     assert backoff(0.1, proposers=5)[decided] < 25

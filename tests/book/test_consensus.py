@@ -8,13 +8,13 @@ A, B, C = range(3)
 
 
 def test_either_click_can_win():
-    shipped, canceled = evaluate("consensus", "races.values()")
+    shipped, canceled = evaluate("01_consensus", "races.values()")
     assert list(shipped.decisions.values()) == ["shipped"] * 3
     assert list(canceled.decisions.values()) == ["canceled"] * 3
 
 
 def test_examples_keep_the_first_value():
-    user_of_the_day, today, order = evaluate("consensus", "user_of_the_day, WriteOnce(), Order(WriteOnce())")
+    user_of_the_day, today, order = evaluate("01_consensus", "user_of_the_day, WriteOnce(), Order(WriteOnce())")
     assert user_of_the_day(today, lambda: "Ada") == user_of_the_day(today, lambda: "Grace") == "Ada"
     assert order.state() == "pending"
     order.try_cancel()
@@ -23,7 +23,7 @@ def test_examples_keep_the_first_value():
 
 
 def test_coordinator_blocks_only_if_it_crashes_before_answering():
-    store, without_a, without_c = evaluate("consensus", "store, without_a, without_c")
+    store, without_a, without_c = evaluate("01_consensus", "store, without_a, without_c")
     assert explore(store.replace(crashes=0)).results
     graph = explore(store, reduce=False)
     assert graph.results["Agreement"] and graph.results["Validity"]
@@ -32,14 +32,14 @@ def test_coordinator_blocks_only_if_it_crashes_before_answering():
 
 
 def test_failover_survives_a_crash_but_not_a_delay():
-    run = evaluate("consensus", "split_brain")
+    run = evaluate("01_consensus", "split_brain")
     assert run.decisions == {A: "shipped", B: "canceled", C: "shipped"} and not run.last.crashed
     recovered = simulate(run.system, seed=1, faults=[(0.3, Crash(C))])
     assert recovered.decisions[A] == recovered.decisions[B]
 
 
 def test_downtime():
-    downtime = evaluate("consensus", "downtime")
+    downtime = evaluate("01_consensus", "downtime")
     minutes = {n: downtime(n)["Minutes down per year"] for n in (1, 3, 4, 5)}
     assert minutes[1] > 3 * 24 * 60 and minutes[3] < 3 * 60 < minutes[4] and round(minutes[5]) == 5
 

@@ -104,18 +104,18 @@ def test_figures_keep_their_captions_when_they_are_run_again(page):
 @pytest.mark.parametrize(
     ("page", "title", "old", "new"),
     [
-        ("intro", "A split vote", 'A: "red", D: "blue"}', 'A: "red", D: "blue", B: "red"}'),
-        ("intro", "A split vote", "build_branches(run)", "build_branches(run)[1:]"),  # only the branches change
-        ("intro", "A split vote", "crash(C)", "crash(B)"),
-        ("intro", "A split vote", "script.crash(C)", ""),
-        ("intro", "A split vote", "n=5", "n=6"),
-        ("intro", "A split vote", 'A: "red"', 'A: "soup"'),
-        ("consensus", "Ask the coordinator", "seed=1", "seed=2"),
-        ("voting", "A split vote", "n=4", "n=5"),
-        ("flp", "A run that never decides", "constant(7)", "constant(1)"),
-        ("paxos", "A restart", "delay_accept(ForgetsPromise", "delay_accept(protocols.Paxos"),
-        ("paxos", "The two phases of Paxos", "max(reported)[1]", "min(reported)[1]"),  # the run stays the same
-        ("replication", "An ordinary election", "Raft, 5", "Raft, 3"),
+        ("00_intro", "A split vote", 'A: "red", D: "blue"}', 'A: "red", D: "blue", B: "red"}'),
+        ("00_intro", "A split vote", "build_branches(run)", "build_branches(run)[1:]"),  # only the branches change
+        ("00_intro", "A split vote", "crash(C)", "crash(B)"),
+        ("00_intro", "A split vote", "script.crash(C)", ""),
+        ("00_intro", "A split vote", "n=5", "n=6"),
+        ("00_intro", "A split vote", 'A: "red"', 'A: "soup"'),
+        ("01_consensus", "Ask the coordinator", "seed=1", "seed=2"),
+        ("02_voting", "A split vote", "n=4", "n=5"),
+        ("03_flp", "A run that never decides", "constant(7)", "constant(1)"),
+        ("04_paxos", "A restart", "delay_accept(ForgetsPromise", "delay_accept(protocols.Paxos"),
+        ("04_paxos", "The two phases of Paxos", "max(reported)[1]", "min(reported)[1]"),  # the run stays the same
+        ("05_replication", "An ordinary election", "Raft, 5", "Raft, 3"),
         ("deeper/flp_proof", "B's input is", 'in "red", "blue"', 'in "red", "amber"'),  # B never proposes it
         ("deeper/flp_proof", "Only e", "elif self.decided is None", "elif not self.decided"),
     ],
@@ -126,7 +126,7 @@ def test_changed_run_or_code_has_automatic_captions(page, title, old, new):
 
 
 def test_paxos_figures_above_the_listing_keep_their_captions_after_it_has_run():
-    cells, namespace = list_code_cells("paxos"), {"__name__": "__main__"}
+    cells, namespace = list_code_cells("04_paxos"), {"__name__": "__main__"}
     listing = next(cell for cell in cells if cell.source.startswith("class Paxos("))
     above = cells[: cells.index(listing)]
     figures = [cell for cell in above if "Paxos" in cell.source and any(read_payloads([cell], "figure"))]
@@ -137,44 +137,44 @@ def test_paxos_figures_above_the_listing_keep_their_captions_after_it_has_run():
 
 def test_comments_and_options_leave_the_captions():
     edits = ("# Each node gets", "# Every node gets"), ('"A split vote", view="ring"', '"Mine", view="cards"')
-    figure = draw("voting", "A split vote", *edits)
+    figure = draw("02_voting", "A split vote", *edits)
     assert not figure.payload["about"] and "nobody can decide" in list_captions(figure)[-1]
 
 
 @pytest.mark.ci
 def test_titles_roles_and_phases_are_narration_too():
-    figure = draw("consensus", "without_c =", ("Crash(A)", "Crash(B)"), ('"C crashes": w', '"No coordinator": w'))
+    figure = draw("01_consensus", "without_c =", ("Crash(A)", "Crash(B)"), ('"C crashes": w', '"No coordinator": w'))
     assert [entry["title"] for entry in figure.payload["entries"]] == ["Run 1", "No coordinator"]
     assert not any(figure.payload["roles"])
-    (entry,) = draw("flp", "A run that never decides", ("constant(7)", "constant(1)")).payload["entries"]
+    (entry,) = draw("03_flp", "A run that never decides", ("constant(7)", "constant(1)")).payload["entries"]
     assert entry["title"] == "RotatingCoordinator" and "phases" not in get_main_scene(entry)
 
 
 def test_readers_caption_always_shows():
     caption = "It's two against two, and nobody can decide.", "Look at that."
-    captions = list_captions(draw("voting", "A split vote", caption))
+    captions = list_captions(draw("02_voting", "A split vote", caption))
     assert captions[0].startswith("There are four nodes") and captions[-1].endswith("Look at that.")
-    figure = draw("voting", "A split vote", caption, ("n=4", "n=5"))
+    figure = draw("02_voting", "A split vote", caption, ("n=4", "n=5"))
     assert list_captions(figure) == ["The run starts here.", "Everyone hears every vote. Look at that."]
     assert figure.payload["about"] == RUN_CHANGED
 
 
 def test_readers_moment_must_match():
     with pytest.raises(ProtocolError, match="nothing matches 'C decides Ada'"):
-        draw("consensus", "Ask the coordinator", ("seed=1", "seed=2"), ("That settles it.", "Done."))
+        draw("01_consensus", "Ask the coordinator", ("seed=1", "seed=2"), ("That settles it.", "Done."))
 
 
 def test_caption_that_moves_to_another_step_or_branch_is_dropped():
-    figure = draw("consensus", "Ask the coordinator", ('("start", "A picks', '(0, "A picks'))
+    figure = draw("01_consensus", "Ask the coordinator", ('("start", "A picks', '(0, "A picks'))
     assert figure.payload["about"] == MOMENT_MOVED and [*map(bool, list_captions(figure))] == [False, True, True, True]
     swapped = "[(fork, build_branches(run)[i][1]) for (fork, _), i in zip(build_branches(run), (0, 1, 3, 2, 4))]"
-    figure = draw("intro", "A split vote", ("build_branches(run)", swapped))  # D's captions are now E's
+    figure = draw("00_intro", "A split vote", ("build_branches(run)", swapped))  # D's captions are now E's
     assert figure.payload["about"] == MOMENT_MOVED and "two against two again" not in str(figure.payload["moments"])
 
 
 def test_script_that_no_longer_fits_names_its_line_and_its_step(capsys):
     shell = InteractiveShell()
-    for cell in list_code_cells("replication"):
+    for cell in list_code_cells("05_replication"):
         if cell.source.startswith("from ") or "An ordinary write" in cell.source:
             shell.run_cell(cell.source.replace("script.deliver(A, B).deliver(A, E)", "script.replicate(B, C)  # "))
     shell.restore_sys_module_state()
@@ -214,17 +214,17 @@ def test_figures_follow_an_edited_listing_without_their_captions(name, edit):
 @pytest.mark.parametrize("edit", LISTINGS["Coordinator"].suggestions, ids=lambda edit: edit.question)
 def test_figure_of_a_subclass_follows_an_edit_of_its_parent(edit):
     code = read_code(LISTINGS["Coordinator"])
-    assert_has_only_automatic_captions(draw("consensus", "Split brain", (code, edit.apply(code))))
+    assert_has_only_automatic_captions(draw("01_consensus", "Split brain", (code, edit.apply(code))))
 
 
 @pytest.mark.ci
 def test_search_of_broken_paxos_shows_its_counterexample():
     namespace = {"__name__": "__main__"}
-    imports, *cells = list_code_cells("paxos")
+    imports, *cells = list_code_cells("04_paxos")
     listing = next(cell for cell in cells if cell.source.startswith("class Paxos("))
     search = next(cell for cell in cells if "explore(" in cell.source)
     run_cell(imports.source, imports.id, namespace)
-    find_cell("paxos", [listing], "max(reported)")
+    find_cell("04_paxos", [listing], "max(reported)")
     run_cell(listing.source.replace("max(reported)", "min(reported)"), listing.id, namespace)
     run_cell(search.source.replace("\nexplore(", "\noutput = explore("), search.id, namespace)
     data, _ = namespace["output"]._repr_mimebundle_()

@@ -29,7 +29,7 @@ def test_figure_has_a_cliffhanger_exactly_if_it_is_under_a_prediction(page):
 
 def test_voter_is_seen_to_take_the_first_request_and_ignore_the_second():
     races = 0
-    for figure in read_payloads(read_cells("voting"), "figure"):
+    for figure in read_payloads(read_cells("02_voting"), "figure"):
         scene = get_main_scene(figure["entries"][0])
         for before, moment in pairwise(figure["moments"][0][0]):
             if claim := re.search(r"(\w) hears about (\w+) first", moment["text"]):
@@ -51,7 +51,7 @@ def test_experiment_is_not_titled_with_a_class_name(page):
 
 
 def test_tie_break_rests_where_it_has_worked():
-    cells = [cell for cell in read_cells("voting") if "Breaking the tie" in cell.source]
+    cells = [cell for cell in read_cells("02_voting") if "Breaking the tie" in cell.source]
     (figure,) = read_payloads(cells, "figure")
     scene = get_main_scene(figure["entries"][0])
     (termination,) = (verdict for verdict in scene["properties"] if verdict["name"] == "Termination")

@@ -21,14 +21,14 @@ PROPOSALS = {A: "red", B: "blue"}
 
 
 def test_no_crash_rules_out_a_decision_at_three_to_one():
-    run = evaluate("flp", "tied").rewind(4)
+    run = evaluate("03_flp", "tied").rewind(4)
     assert [node.vote for node in run.last] == ["red", "red", "red", None, "blue", None, None]
     for node in run.system.nodes:
         assert any(simulate(run.system, seed, after=run.then(Crash(node))).decisions for seed in range(20))
 
 
 def test_only_the_last_voter_is_needed_at_three_to_three():
-    run = evaluate("flp", "tied")
+    run = evaluate("03_flp", "tied")
     stuck = [node for node in range(7) if not simulate(run.system, 1, after=run.then(Crash(node))).decisions]
     assert [run.system.names[node] for node in stuck] == ["G"]
 
@@ -48,7 +48,7 @@ def test_crash_at_two_way_step_blocks(protocol):
 
 
 def test_slow_and_crashed_nodes_look_the_same():
-    dead, slow = evaluate("flp", "dead, slow")
+    dead, slow = evaluate("03_flp", "dead, slow")
     assert [e for e in dead.events if e.node == B] == [e for e in slow.events if e.node == B]
     assert dead.decisions == {A: "blue", B: "blue"}
     assert slow.decisions == {A: "red", B: "blue"} and not slow.last.crashed
@@ -64,7 +64,7 @@ def test_adversary_keeps_rotating_coordinator_bivalent():
 
 
 def test_rounds_fail_until_network_recovers():
-    assert [(node.round, node.stamp) for node in evaluate("flp", "endless").last] == [(4, 0)] * 3
+    assert [(node.round, node.stamp) for node in evaluate("03_flp", "endless").last] == [(4, 0)] * 3
     assert [(node.round, node.decided) for node in simulate_recovery().last] == [(3, "red")] * 3
 
 

@@ -19,9 +19,9 @@ from tests.book.variables import find_globals, read_cells, read_payloads
 from tools.printed import CHAPTERS
 
 LISTINGS = {  # page -> the library's versions of the classes that it lists
-    "consensus": [voting.Initialize, voting.Final, protocols.Coordinator, Failover],
-    "voting": [voting.VoteFor, voting.Voted, protocols.MajorityVote, protocols.TieBreakVote],
-    "flp": [InRound, Estimate, Adopt, Adopted, Decision, protocols.RotatingCoordinator],
+    "01_consensus": [voting.Initialize, voting.Final, protocols.Coordinator, Failover],
+    "02_voting": [voting.VoteFor, voting.Voted, protocols.MajorityVote, protocols.TieBreakVote],
+    "03_flp": [InRound, Estimate, Adopt, Adopted, Decision, protocols.RotatingCoordinator],
     "deeper/around_flp": [Report, Suggest, BenOr],
 }
 DISPLAY_ATTRIBUTES = {"caption", "label", "card_fields", "format_field"}  # these only affect how a run is shown
@@ -90,15 +90,17 @@ def test_listing_matches_library(page, cls):
 
 
 def test_printed_methods_match_raft():
-    (excerpt,) = re.findall(r"```python\n(.*?)```", read_visible_text("raft_rules"), re.DOTALL)
+    (excerpt,) = re.findall(r"```python\n(.*?)```", read_visible_text("05a_raft_rules"), re.DOTALL)
     assert textwrap.indent(excerpt, " " * 8) in inspect.getsource(protocols.Raft), (
-        f"the excerpt in book/raft_rules.ipynb must be in {inspect.getfile(protocols.Raft)}; make the same edit in both"
+        f"the excerpt in book/05a_raft_rules.ipynb must be in {inspect.getfile(protocols.Raft)}; edit both alike"
     )
-    for method in (*find_listing("raft_rules", "Voter").body, *find_listing("raft_rules", "Follower").body):
+    for method in (*find_listing("05a_raft_rules", "Voter").body, *find_listing("05a_raft_rules", "Follower").body):
         original = getattr(protocols.Raft, method.name)
         (library,) = ast.parse(textwrap.dedent(inspect.getsource(original))).body
         del library.body[: bool(ast.get_docstring(library))]
-        assert_same_code("raft_rules", ast.unparse(method).splitlines(), original, ast.unparse(library).splitlines())
+        assert_same_code(
+            "05a_raft_rules", ast.unparse(method).splitlines(), original, ast.unparse(library).splitlines()
+        )
 
 
 def test_code_strips_quote_only_lines_that_the_reader_has_met():

@@ -29,15 +29,26 @@ def test_pictures_are_small():
 
 
 def test_page_has_its_own_preview_or_its_chapter_s_or_the_front_page_s():
-    parents = {"book/intro": None, "book/paxos": "book/intro", "book/part": "book/paxos", "book/glossary": "book/intro"}
+    parents = {
+        "book/00_intro": None,
+        "book/04_paxos": "book/00_intro",
+        "book/part": "book/04_paxos",
+        "book/glossary": "book/00_intro",
+    }
     env = SimpleNamespace(collect_relations=lambda: {page: (parent, None, None) for page, parent in parents.items()})
-    assert [find_preview(env, page) for page in [*parents, "search"]] == ["intro", "paxos", "paxos", "intro", "intro"]
+    assert [find_preview(env, page) for page in [*parents, "search"]] == [
+        "00_intro",
+        "04_paxos",
+        "04_paxos",
+        "00_intro",
+        "00_intro",
+    ]
 
 
 @pytest.mark.ci
 def test_address_of_the_site_has_the_front_page_s_preview(book):
     root = BeautifulSoup((book / "index.html").read_text(encoding="utf-8"), "html.parser")
-    front = BeautifulSoup((book / "book" / "intro.html").read_text(encoding="utf-8"), "html.parser")
+    front = BeautifulSoup((book / "book" / "00_intro.html").read_text(encoding="utf-8"), "html.parser")
     preview = "head > title, [property^='og:'], [name^='twitter:'], [name=description]"
     assert root.select(preview) == front.select(preview)
     descriptions = [tag["content"] for tag in root.select("[property='og:description'], [name=description]")]

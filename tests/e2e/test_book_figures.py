@@ -28,7 +28,7 @@ def open_figure(site, new_page, request):
     return open_figure
 
 
-@pytest.mark.parametrize(("name", "title"), [("paxos", "Asking first"), ("flp", "C crashes")])
+@pytest.mark.parametrize(("name", "title"), [("04_paxos", "Asking first"), ("03_flp", "C crashes")])
 def test_tick_before_a_violation_says_so_far(open_figure, name, title):
     figure = open_figure(name, title)
     expect(figure.locator(".cl-chip:visible").last.get_by_text("holds so far")).to_be_visible()
@@ -36,7 +36,7 @@ def test_tick_before_a_violation_says_so_far(open_figure, name, title):
 
 
 def test_table_of_five_acceptors_has_whole_words(open_figure):
-    figure = open_figure("paxos", "Why Paxos is safe")
+    figure = open_figure("04_paxos", "Why Paxos is safe")
     for _ in visit_moments(figure):
         assert find_defects(figure) == []
         parts = figure.locator(".cl-history, .cl-history [role=cell]")
@@ -44,7 +44,7 @@ def test_table_of_five_acceptors_has_whole_words(open_figure):
 
 
 def test_compared_rings_are_alike_and_the_observer_is_not_clipped(open_figure):
-    figure = open_figure("paxos", "Red is chosen")
+    figure = open_figure("04_paxos", "Red is chosen")
     places = [node.get_attribute("transform") for node in figure.locator(".node").all()]
     assert len(places) == 10 and places[:5] == places[5:]
     for _ in visit_moments(figure):
@@ -60,9 +60,9 @@ def test_summary_labels_every_message_and_the_choice(open_figure):
 
 
 def test_heartbeat_has_the_previous_term_where_it_is_checked(open_figure):
-    broken = open_figure("raft_rules", "Matching by index")
+    broken = open_figure("05a_raft_rules", "Matching by index")
     seek(broken, 3)
     expect(broken.locator(".msg.focus .chip")).to_have_text(["T3"])
-    repaired = open_figure("raft_rules", "Repairing a log")
+    repaired = open_figure("05a_raft_rules", "Repairing a log")
     seek(repaired, 0)
     expect(repaired.locator(".msg.focus .chip")).to_have_text(["T3", "T2"])

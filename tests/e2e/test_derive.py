@@ -97,7 +97,7 @@ def fix(page, name):
 @pytest.mark.parametrize(("width", "height"), [(390, 664), slow(1366, 650)])
 def test_whole_game_fits_the_window_and_needs_no_python(site, new_page, width, height):
     page = new_page(width=width, height=height, reduced_motion="reduce", has_touch=True, save_data=False)
-    load_page(page, f"{site}/book/intro.html")
+    load_page(page, f"{site}/book/00_intro.html")
     page.get_by_role("link", name="Invent Paxos", exact=True).click()
     page.wait_for_url("**/derive_paxos.html")
     urls = []

@@ -80,11 +80,11 @@ def replay_in_state_graph(page):
 
 
 WAITS = {  # a page, and what makes it wait for Python
-    "figure": ("consensus", crash_in_figure),
-    "Explore": ("intro", simulate_in_explore),
+    "figure": ("01_consensus", crash_in_figure),
+    "Explore": ("00_intro", simulate_in_explore),
     "editor": ("your_protocol", lambda page: press(page, "Check")),
-    "game": ("flp", play_game),
-    "state graph": ("flp", replay_in_state_graph),
+    "game": ("03_flp", play_game),
+    "state graph": ("03_flp", replay_in_state_graph),
     "playground": ("raft_playground", lambda page: press(page, "Send a command")),
 }
 
@@ -102,7 +102,7 @@ def test_bar_fills_as_python_arrives(place, page, connection, slow_site):
 
 @pytest.mark.slow
 def test_link_and_restored_branch_show_the_bar(page, connection, slow_site):
-    load_page(page, f"{slow_site}/book/intro.html")
+    load_page(page, f"{slow_site}/book/00_intro.html")
     stage = explore(page)
     simulate_branch(stage)
     link = copy_link(page, scope=stage)

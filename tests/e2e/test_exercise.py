@@ -35,7 +35,7 @@ def chapter(chromium, site):
     """Open one page for the whole module, so that Pyodide starts only once."""
     with page_factory(chromium) as new_page:
         page = new_page(reduced_motion="reduce")
-        page.goto(f"{site}/book/consensus.html")
+        page.goto(f"{site}/book/01_consensus.html")
         yield page
 
 
@@ -234,7 +234,7 @@ def test_textarea_fallback_cancel_and_timeout(site, new_page):
     page = new_page(reduced_motion="reduce")
     page.add_init_script(ADJUSTABLE_TIMEOUT)
     page.route("**/*editor-*.js*", block_editor)
-    page.goto(f"{site}/book/consensus.html")
+    page.goto(f"{site}/book/01_consensus.html")
     page.locator("[data-widget] button:visible").first.wait_for()
     assert editor_requests == []  # the editor loads lazily
     exercise = find_exercise(page, FIRST_EXERCISE.name)

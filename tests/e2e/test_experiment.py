@@ -11,7 +11,7 @@ from tests.e2e.legibility import VIEWPORT_HEIGHT, find_defects, visit_moments
 from tests.house_style import HOUSE_NOTEBOOKS
 from tools.notebooks import BOOK
 
-CHAPTERS = "consensus", "voting", "flp", "paxos", "replication"
+CHAPTERS = "01_consensus", "02_voting", "03_flp", "04_paxos", "05_replication"
 PAGES = [
     path.relative_to(BOOK).with_suffix("")
     for path in HOUSE_NOTEBOOKS
@@ -42,7 +42,7 @@ def drag(slider, fraction):
     slider.drag_to(slider, target_position={"x": 1 + fraction * (size["width"] - 2), "y": size["height"] / 2})
 
 
-@pytest.mark.parametrize("name", sweep(CHAPTERS, "consensus"))
+@pytest.mark.parametrize("name", sweep(CHAPTERS, "01_consensus"))
 def test_every_slider_shows_another_ending_and_waits_for_play(name, open_experiments):
     (experiment,) = open_experiments(name, ".cl-trial")
     figure, requests = experiment.locator(".cl-fig"), []
@@ -64,7 +64,7 @@ def test_every_slider_shows_another_ending_and_waits_for_play(name, open_experim
 
 
 def test_explore_shows_the_code_of_every_setting(open_experiments):
-    (experiment,) = open_experiments("replication", ".cl-trial")
+    (experiment,) = open_experiments("05_replication", ".cl-trial")
     for key in "Home", "End":
         experiment.get_by_role("slider", name="Spread").press(key)
         experiment.get_by_role("button", name="Explore").click()
@@ -74,7 +74,7 @@ def test_explore_shows_the_code_of_every_setting(open_experiments):
 
 
 def test_animation_shows_the_run_of_its_setting(open_experiments):
-    (experiment,) = open_experiments("voting", ".cl-trial")
+    (experiment,) = open_experiments("02_voting", ".cl-trial")
     experiment.get_by_role("slider", name="Crashes").press("End")
     for key, status in ("Home", "Two against two"), ("ArrowRight", "decided blue"), ("End", "Two against two"):
         experiment.get_by_role("slider", name="Seed").press(key)
@@ -98,16 +98,16 @@ def test_every_slider_changes_the_plot(name, open_experiments):
 
 
 def test_measurements_match_the_function(open_experiments):
-    (experiment,) = open_experiments("consensus")
+    (experiment,) = open_experiments("01_consensus")
     drag(experiment.get_by_role("slider", name="Percent down"), 1)
     experiment.get_by_role("slider", name="Nodes").press("ArrowRight")
-    crashes, minutes = evaluate("consensus", "downtime(nodes=4, percent_down=25)").values()
+    crashes, minutes = evaluate("01_consensus", "downtime(nodes=4, percent_down=25)").values()
     expect(experiment.locator("dd")).to_have_text([str(crashes), f"{minutes:,.0f}"])
     assert "marked at Nodes 4" in experiment.get_by_role("img").get_attribute("alt")
 
 
 def test_time_axis_is_linear(open_experiments):
-    (experiment,) = open_experiments("flp", ".cl-trial")
+    (experiment,) = open_experiments("03_flp", ".cl-trial")
     for key in "Home", "End":
         experiment.get_by_role("slider", name="Timeout").press(key)
         ticks = experiment.locator(".tick").evaluate_all("ticks => ticks.map(tick => +tick.getAttribute('x'))")
@@ -117,7 +117,7 @@ def test_time_axis_is_linear(open_experiments):
 
 
 def test_timeline_has_a_bar_for_each_ballot(open_experiments):
-    (experiment,) = open_experiments("paxos", ".cl-trial")
+    (experiment,) = open_experiments("04_paxos", ".cl-trial")
     experiment.get_by_role("slider", name="Proposers").press("Home")
     expect(experiment.locator(".ballot")).to_have_count(3)  # 1A is outbid, 1B wins, and 2A comes too late.
     expect(experiment.locator(".ballot .gave-up")).to_have_count(1)

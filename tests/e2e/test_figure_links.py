@@ -122,7 +122,7 @@ def test_damaged_fork_is_reported(show):
 
 def test_link_to_a_missing_figure_opens_the_page_and_says_so(site, page):
     for fragment in "figure=gone&step=2", "run=gone", "edit=gone", "figure=dueling-proposers&Proposers=99":
-        load_page(page, f"{site}/book/paxos.html#{fragment}")  # After the first, only the fragment changes.
+        load_page(page, f"{site}/book/04_paxos.html#{fragment}")  # After the first, only the fragment changes.
         expect(page.get_by_role("alert")).to_contain_text("no longer on this page")
         expect(page.get_by_role("alert")).to_be_in_viewport(ratio=1)
         press(page, "Dismiss")
@@ -148,7 +148,7 @@ def send_from_the_book(new_page, site, name, selector, prepare):
 
 def test_partition_figure_is_received_as_it_was_sent(new_page, site):
     selector = "#surviving-a-partition [data-widget=figure]"
-    fragment = send_from_the_book(new_page, site, "replication", selector, lambda widget: seek(widget, 3))
+    fragment = send_from_the_book(new_page, site, "05_replication", selector, lambda widget: seek(widget, 3))
     assert fragment == "figure=raft-survives-a-partition&step=4"
 
 
@@ -157,7 +157,8 @@ def test_link_to_a_narrated_fork_needs_no_data(new_page, site):
         widget.locator(".node[data-node='4']").dispatch_event("click")
 
     assert (
-        send_from_the_book(new_page, site, "intro", "[data-widget]", crash_e) == "figure=a-split-vote&step=1&branch=5"
+        send_from_the_book(new_page, site, "00_intro", "[data-widget]", crash_e)
+        == "figure=a-split-vote&step=1&branch=5"
     )
 
 
@@ -166,7 +167,7 @@ def test_link_to_an_experiment_sets_its_sliders(new_page, site):
         widget.get_by_label("Node to crash").fill("2")
         seek(widget, 2)
 
-    fragment = send_from_the_book(new_page, site, "consensus", "[data-widget=experiment]", move_sliders)
+    fragment = send_from_the_book(new_page, site, "01_consensus", "[data-widget=experiment]", move_sliders)
     assert fragment == "figure=one-node-crashes&step=3&Node+to+crash=C&Crash+time=1"
 
 
@@ -182,7 +183,7 @@ def test_explore_keeps_the_figure_s_view(show, view, picture, tab):
 
 
 def test_explore_keeps_the_ring_of_a_cluster(site, page):
-    load_page(page, f"{site}/book/replication.html#run=raft-survives-a-partition&step=40")
+    load_page(page, f"{site}/book/05_replication.html#run=raft-survives-a-partition&step=40")
     expect(page.locator("dialog .cl-main .cl-ring.cl-logs")).to_be_visible()
 
 

@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 from tests.browser import load_page, slow
 from tests.e2e.figures import assert_fits, every_screen
 
-CHAPTERS = ["consensus", "voting", "flp", "paxos", "replication"]
+CHAPTERS = ["01_consensus", "02_voting", "03_flp", "04_paxos", "05_replication"]
 
 
 def caption(page):
@@ -16,7 +16,7 @@ def caption(page):
 @pytest.mark.parametrize(("width", "height"), [(1366, 650), (390, 664), slow(1920, 1000)])
 def test_first_screen_has_the_name_the_vote_and_a_working_header(site, new_page, width, height):
     page = new_page(width=width, height=height, reduced_motion="reduce")
-    load_page(page, f"{site}/book/intro.html")
+    load_page(page, f"{site}/book/00_intro.html")
     expect(page.get_by_text("Consensus Lab", exact=True).locator("visible=true")).to_have_count(1)
     for part in ".bd-article h1", ".cl-start ul", ".cl-narration", ".tally":
         expect(page.locator(part).first).to_be_in_viewport(ratio=1)
@@ -34,7 +34,7 @@ def test_first_screen_has_the_name_the_vote_and_a_working_header(site, new_page,
 
 def test_start_reading_is_an_early_tab_stop_and_reduced_motion_shows_the_ending(site, new_page):
     page = new_page(reduced_motion="reduce")
-    load_page(page, f"{site}/book/intro.html")
+    load_page(page, f"{site}/book/00_intro.html")
     stops = []
     for _ in range(8):
         page.keyboard.press("Tab")
@@ -51,7 +51,7 @@ def test_start_reading_is_an_early_tab_stop_and_reduced_motion_shows_the_ending(
 def test_cards_load_their_theme_s_pictures_after_the_vote(site, new_page, theme):
     page = new_page(color_scheme=theme)
     page.add_init_script("document.addEventListener('first-frame', () => window.firstFrame = performance.now())")
-    load_page(page, f"{site}/book/intro.html")
+    load_page(page, f"{site}/book/00_intro.html")
     pictures = page.locator(".cl-chapters img:visible")
     expect(pictures).to_have_count(len(CHAPTERS))
     for picture in pictures.all():
@@ -60,13 +60,13 @@ def test_cards_load_their_theme_s_pictures_after_the_vote(site, new_page, theme)
         .map(({ name, startTime }) => [name.split("/").pop(), startTime >= firstFrame])""")
     assert dict(requests) == {f"{name}-{theme}.webp": True for name in CHAPTERS}
     page.locator(".cl-chapters li").nth(2).click()
-    page.wait_for_url("**/flp.html")
+    page.wait_for_url("**/03_flp.html")
 
 
 def open_with_paused_clock(page, site):
     page.clock.install(time=0)
     page.clock.pause_at(1)
-    page.goto(f"{site}/book/intro.html")
+    page.goto(f"{site}/book/00_intro.html")
     expect(page.locator(".cl-fig[data-playing]")).to_be_visible()
 
 

@@ -150,7 +150,7 @@ def test_reader_takes_over_from_the_demo(play, adversary):
 @pytest.mark.slow
 def test_game_works_with_pyodide(site, new_page):
     page = new_page(reduced_motion="reduce")
-    load_page(page, f"{site}/book/flp.html")
+    load_page(page, f"{site}/book/03_flp.html")
     game = page.locator("[data-widget=adversary_game]")
     scroll_to_widget(game)
     game.get_by_label("Level").select_option(label="Majority vote")

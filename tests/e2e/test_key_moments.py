@@ -10,7 +10,7 @@ from tests.browser import scroll_to_widget
 from tests.e2e.figures import assert_fits, every_screen
 from tests.e2e.legibility import list_pages, visit_moments
 
-CHAPTERS = "consensus", "voting", "flp", "paxos", "replication"
+CHAPTERS = "01_consensus", "02_voting", "03_flp", "04_paxos", "05_replication"
 MIN_CHANGED_PIXELS = 500  # more than a timer's dial or a few dots
 
 

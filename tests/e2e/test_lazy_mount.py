@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 from tests.browser import load_page, scroll_to_widget
 from tests.e2e.sharing import copy_link, expect_step, press
 
-LONG_CHAPTER = "book/voting.html"
+LONG_CHAPTER = "book/02_voting.html"
 UNMOUNTED = "[data-widget]:has(> script)"
 IS_MOUNTED = "widget => !widget.querySelector(':scope > script')"
 
@@ -69,7 +69,7 @@ def test_first_figure_mounts_before_an_earlier_question(site, page):
     page.add_init_script("""document.addEventListener("first-frame", () => {
         window.mounted = [...document.querySelectorAll(".cl-stage")].map(widget => widget.dataset.widget);
     })""")
-    load_page(page, f"{site}/book/building_on_the_log.html")
+    load_page(page, f"{site}/book/05b_building_on_the_log.html")
     assert page.locator("[data-widget]").first.get_attribute("data-widget") == "predict"
     assert page.evaluate("mounted") == ["figure"]
 

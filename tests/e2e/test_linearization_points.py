@@ -17,7 +17,7 @@ SOLVED = "Every answer matches, so this history is linearizable."
 @pytest.fixture
 def open_puzzle(harness):
     def open_puzzle(**media):
-        (payload,) = read_payloads(read_cells("building_on_the_log"), "linearization_points")
+        (payload,) = read_payloads(read_cells("05b_building_on_the_log"), "linearization_points")
         harness.emulate(**media)
         return harness.show("linearization_points", payload, "null")
 

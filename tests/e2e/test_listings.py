@@ -36,7 +36,7 @@ def _paxos_chapter(chromium, site):
     """Open one page for the whole module, so that Pyodide starts only once."""
     with page_factory(chromium) as new_page:
         page = new_page(height=800, reduced_motion="reduce")
-        load_page(page, f"{site}/book/paxos.html")
+        load_page(page, f"{site}/book/04_paxos.html")
         yield page
 
 
@@ -106,7 +106,7 @@ def test_correct_code_shows_what_was_checked_and_a_run(chapter):
 
 @pytest.mark.slow
 def test_edit_is_kept_and_marked_while_the_chapter_shows_the_original(site, page):
-    load_page(page, f"{site}/book/paxos.html")
+    load_page(page, f"{site}/book/04_paxos.html")
     editor = open_editor(page, "Paxos")
     enter_code(editor, "# mine")
     for index in 1, 2:  # Looking at suggestions changes nothing.
@@ -130,7 +130,7 @@ def test_draft_of_a_suggested_edit_survives_a_new_wording(site, page):
     page.goto(f"{site}/book/glossary.html")
     stored = ["consensus-lab exercise Coordinator take-every-request", json.dumps({"text": "# mine"})]
     page.evaluate("stored => localStorage.setItem(...stored)", stored)
-    load_page(page, f"{site}/book/consensus.html")
+    load_page(page, f"{site}/book/01_consensus.html")
     assert download_code(open_editor(page, "Coordinator", question)) == "# mine"
 
     def reword(route):
@@ -139,7 +139,7 @@ def test_draft_of_a_suggested_edit_survives_a_new_wording(site, page):
 
     page.route(re.compile(r"consensus\.html|listing_Coordinator"), reword)
     page.goto("about:blank")
-    load_page(page, f"{site}/book/consensus.html")
+    load_page(page, f"{site}/book/01_consensus.html")
     expect(find_buttons(page, "Coordinator").locator("button:has(.cl-edited)")).to_have_text("Reworded?Edited")
     editor = open_editor(page, "Coordinator", "Reworded?")
     assert download_code(editor) == "# mine" and "Reworded? (edited)" in editor.get_by_label("Start from").inner_text()
@@ -147,7 +147,7 @@ def test_draft_of_a_suggested_edit_survives_a_new_wording(site, page):
 
 def test_back_closes_explore_and_then_the_editor(site, page):
     page.goto(f"{site}/book/glossary.html")
-    load_page(page, f"{site}/book/consensus.html")
+    load_page(page, f"{site}/book/01_consensus.html")
     close_editor(open_editor(page, "Coordinator"))  # This must leave no entry in the history.
     editor = open_editor(page, "Coordinator", LISTINGS["Coordinator"].suggestions[0].question)
     editor.get_by_role("button", name="Explore").click()
@@ -155,7 +155,7 @@ def test_back_closes_explore_and_then_the_editor(site, page):
         expect(page.locator("dialog[open]")).to_have_count(dialogs)
         page.evaluate("history.back()")
     editor.wait_for(state="detached")
-    assert page.url.endswith("/consensus.html")
+    assert page.url.endswith("/01_consensus.html")
     page.evaluate("history.back()")
     page.wait_for_url("**/glossary.html")
 
@@ -176,7 +176,7 @@ def test_each_draft_keeps_its_undo_history(chapter):
 
 
 def test_unsaved_edit_survives_closing_the_editor(site, page):
-    load_page(page, f"{site}/book/consensus.html")
+    load_page(page, f"{site}/book/01_consensus.html")
     page.evaluate("() => { Storage.prototype.setItem = () => { throw new Error('full'); }; }")
     editor = open_editor(page, "Coordinator")
     enter_code(editor, "# mine")
@@ -226,7 +226,7 @@ def test_suggestion_has_the_same_short_caption_on_a_phone_and_a_laptop(site, new
     captions = []
     for width in 390, 1440:
         page = new_page(width=width, height=800, reduced_motion="reduce")
-        load_page(page, f"{site}/book/paxos.html")
+        load_page(page, f"{site}/book/04_paxos.html")
         editor = open_editor(page, "Paxos", LISTINGS["Paxos"].suggestions[0].question)
         expect(editor.locator(".cl-narration")).to_contain_text("hears", use_inner_text=True)
         captions.append(editor.locator(".cl-narration").inner_text().split())
@@ -234,7 +234,7 @@ def test_suggestion_has_the_same_short_caption_on_a_phone_and_a_laptop(site, new
 
 
 def test_figure_inside_a_question_has_no_edit_button(page, site):
-    load_page(page, f"{site}/book/consensus.html")
+    load_page(page, f"{site}/book/01_consensus.html")
     question = page.locator("[data-widget=predict]").first
     scroll_to_widget(question)
     question.locator("[data-choice='0']").click()
@@ -244,9 +244,9 @@ def test_figure_inside_a_question_has_no_edit_button(page, site):
 
 def test_first_screen_links_to_a_suggested_edit_and_keeps_the_draft(site, new_page):
     page = new_page(reduced_motion="reduce")
-    load_page(page, f"{site}/book/paxos.html")
+    load_page(page, f"{site}/book/04_paxos.html")
     enter_code(open_editor(page, "Paxos"), f"{PAXOS}\n# mine")
-    load_page(page, f"{site}/book/intro.html")
+    load_page(page, f"{site}/book/00_intro.html")
     page.get_by_role("link", name="break Paxos").click()
     editor = page.locator(".cl-listing-dialog")
     assert get_headline(editor) == "Agreement is violated" and download_code(editor).endswith(OLDEST_VOTE)
@@ -267,7 +267,7 @@ MEASURE_HANGING_INDENTS = """lines => lines.flatMap(line => {
 
 def test_listings_wrap_with_a_hanging_indent_on_a_phone(site, new_page):
     page = new_page(width=390)
-    load_page(page, f"{site}/book/paxos.html")
+    load_page(page, f"{site}/book/04_paxos.html")
     assert page.locator(".bd-article pre").evaluate_all("all => all.every(pre => pre.scrollWidth <= pre.clientWidth)")
     listing = page.locator(".cell_input pre", has_text="class Paxos(")
     assert listing.text_content() == f"{PAXOS}\n"  # which the Copy button copies

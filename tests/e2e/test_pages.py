@@ -71,7 +71,7 @@ def test_page_loads_within_its_size_limit_and_its_widgets_start(name, site, tab)
 BLOCKING = "head > link[rel=stylesheet], head > script[src]:not([defer])"
 
 
-@pytest.mark.parametrize("name", ["book/intro.html", "book/deeper/raft_safety.html"])
+@pytest.mark.parametrize("name", ["book/00_intro.html", "book/deeper/raft_safety.html"])
 def test_files_that_block_rendering_are_requested_together_and_once(name, site, tab, page):
     plain = tab(java_script_enabled=False)
     plain.goto(f"{site}/{name}")
@@ -143,7 +143,7 @@ READ_FALLBACKS = """() => Promise.all([...document.querySelectorAll("[data-widge
 }))"""
 
 
-@pytest.mark.parametrize("name", sweep(WIDGET_PAGES, "book/voting.html", "book/flp.html"))
+@pytest.mark.parametrize("name", sweep(WIDGET_PAGES, "book/02_voting.html", "book/03_flp.html"))
 def test_fallbacks_render_without_javascript(name, site, tab):
     page = tab(java_script_enabled=False)
     page.goto(f"{site}/{name}")

@@ -11,7 +11,7 @@ from tests.e2e.sharing import explore
 @pytest.mark.slow
 def test_wrong_answer_shows_counterexample(site, new_page):
     page = new_page(reduced_motion="reduce")
-    page.goto(f"{site}/book/paxos.html")
+    page.goto(f"{site}/book/04_paxos.html")
     exercise = find_exercise(page, "withdraw")
     scroll_to_widget(exercise)
     exercise.get_by_role("heading", name=CATALOG["withdraw"].title).wait_for()

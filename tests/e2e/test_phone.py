@@ -54,7 +54,7 @@ def test_every_figure_fits(open_page, name, screen):
 
 
 def test_header_leaves_on_the_way_down_and_returns_on_the_way_up(open_page):
-    page = open_page("voting.html")
+    page = open_page("02_voting.html")
     header = page.locator(".bd-header-article")
     for _ in range(2):
         page.mouse.wheel(0, 900)
@@ -65,7 +65,7 @@ def test_header_leaves_on_the_way_down_and_returns_on_the_way_up(open_page):
     expect(page.get_by_role("link", name="JupyterLite")).to_be_in_viewport(ratio=0.99)
 
 
-@pytest.mark.parametrize("address", ["intro.html", "voting.html", "raft_playground.html"])
+@pytest.mark.parametrize("address", ["00_intro.html", "02_voting.html", "raft_playground.html"])
 def test_header_has_the_book_s_name_beside_its_buttons(open_page, address):
     page = open_page(address, {"width": 320, "height": 640})
     name = page.locator(".bd-header-article").get_by_text("Consensus Lab")
@@ -73,11 +73,11 @@ def test_header_has_the_book_s_name_beside_its_buttons(open_page, address):
     assert name.evaluate("name => name.scrollWidth <= name.clientWidth")
     expect(page.locator(".article-header-buttons")).to_be_in_viewport(ratio=1)
     page.set_viewport_size(LAPTOP)
-    expect(name).to_be_visible(visible=address == "intro.html")  # The other pages have it in the sidebar.
+    expect(name).to_be_visible(visible=address == "00_intro.html")  # The other pages have it in the sidebar.
 
 
 def test_link_shows_the_whole_figure_under_its_title_and_the_book_s_name(open_page):
-    page = open_page("replication.html#figure=raft-survives-a-partition&step=2", SMALL_PHONE)
+    page = open_page("05_replication.html#figure=raft-survives-a-partition&step=2", SMALL_PHONE)
 
     def expect_arrival(title):
         expect(page.locator(".cl-link-label > *")).to_have_text([title, "Consensus Lab"])
@@ -88,7 +88,7 @@ def test_link_shows_the_whole_figure_under_its_title_and_the_book_s_name(open_pa
     expect_arrival("An ordinary election")
 
 
-@pytest.mark.parametrize("address", ["paxos.html#figure=a-promise", "consensus.html#figure=one-node-crashes"])
+@pytest.mark.parametrize("address", ["04_paxos.html#figure=a-promise", "01_consensus.html#figure=one-node-crashes"])
 def test_link_gives_the_figure_the_arrow_keys(open_page, address):
     page = open_page(f"{address}&step=2", LAPTOP)
     number = page.locator(".cl-fig:focus [aria-current] i")
@@ -99,7 +99,7 @@ def test_link_gives_the_figure_the_arrow_keys(open_page, address):
 
 
 @pytest.mark.parametrize("screen", [SMALL_PHONE, LAPTOP], ids=["phone", "laptop"])
-@pytest.mark.parametrize("name", sweep(["paxos", "consensus", "voting", "raft_rules"], "paxos"))
+@pytest.mark.parametrize("name", sweep(["04_paxos", "01_consensus", "02_voting", "05a_raft_rules"], "04_paxos"))
 def test_suggested_edit_shows_its_verdict_picture_and_caption(open_page, name, screen):
     page = open_page(f"{name}.html", screen)
     listing = page.locator("[data-widget=listing]").first
@@ -114,7 +114,7 @@ def test_suggested_edit_shows_its_verdict_picture_and_caption(open_page, name, s
 @pytest.mark.slow
 @pytest.mark.parametrize("screen", [SMALL_PHONE, LAPTOP], ids=["phone", "laptop"])
 def test_check_shows_its_verdict_picture_and_caption(open_page, screen):
-    page = open_page("paxos.html", screen)
+    page = open_page("04_paxos.html", screen)
     exercise = page.locator("[data-widget=exercise]").first
     scroll_to_widget(exercise)
     exercise.get_by_role("button", name="Check").click()

@@ -75,7 +75,7 @@ def test_wrong_answer_is_labeled(ask):
 @pytest.mark.parametrize("width", [360, slow(1366)])
 def test_choice_stays_under_the_thumb_and_holds_its_grade(site, new_page, width):
     page = new_page(width=width, height=640, reduced_motion="reduce")
-    load_page(page, f"{site}/book/paxos.html")
+    load_page(page, f"{site}/book/04_paxos.html")
     question = page.locator(".cl-predict").first
     scroll_to_widget(question)
     question.locator(".cl-choices").wait_for()
@@ -92,7 +92,7 @@ def test_choice_stays_under_the_thumb_and_holds_its_grade(site, new_page, width)
 
 
 def test_text_after_an_unanswered_question_is_visible(site, page):
-    load_page(page, f"{site}/book/voting.html")
+    load_page(page, f"{site}/book/02_voting.html")
     question = page.locator("#is-there-a-better-tie-break-rule > .cell:has(.cl-predict)")
     scroll_to_widget(question)
     expect(question.locator(".cl-question")).to_be_in_viewport()

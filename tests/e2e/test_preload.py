@@ -24,7 +24,7 @@ def find_part(page, widget, part):
 def test_stepping_answering_and_suggested_edits_download_no_python(phone, site):
     urls = []
     phone.on("request", lambda request: urls.append(request.url))
-    load_page(phone, f"{site}/book/paxos.html")
+    load_page(phone, f"{site}/book/04_paxos.html")
     for part in ".cl-next", ".cl-next", ".cl-play":
         find_part(phone, FIGURE, part).tap()
     phone.keyboard.press("ArrowLeft")
@@ -47,7 +47,7 @@ def test_stepping_answering_and_suggested_edits_download_no_python(phone, site):
     ],
 )
 def test_tap_that_leads_to_python_starts_it(phone, site, widget, part):
-    load_page(phone, f"{site}/book/consensus.html")
+    load_page(phone, f"{site}/book/01_consensus.html")
     target = find_part(phone, widget, part)
     target.wait_for()
     assert not phone.workers

@@ -35,7 +35,7 @@ RECORDED_FORKS = 5  # in the first figure, one per node
 
 def first_run(book):
     """Return the JSON of the first run on the book's first page."""
-    html = (book / "book" / "intro.html").read_text(encoding="utf-8")
+    html = (book / "book" / "00_intro.html").read_text(encoding="utf-8")
     kind, data = re.search(STAGE_DATA, html, re.DOTALL).groups()
     payload = unpack(data) if kind == "zlib" else json.loads(data)
     return get_main_scene(payload["entries"][0])["run"]
@@ -188,7 +188,7 @@ SIMULATE_AND_CANCEL = """async () => {
 
 def test_messages_that_are_sent_together_on_one_link_rest_apart(site, new_page):
     page = new_page(reduced_motion="reduce")
-    page.goto(f"{site}/book/intro.html")
+    page.goto(f"{site}/book/00_intro.html")
     stage = explore(page)
     go_to(stage, 4)
     dots = stage.locator(".msg[aria-label$='A to C']")
@@ -200,7 +200,7 @@ def test_messages_that_are_sent_together_on_one_link_rest_apart(site, new_page):
 def test_pyodide_warms_up_and_creates_branches(site, new_page, link):
     page = new_page(save_data=False, reduced_motion="reduce")
     page.add_init_script(SPY_ON_WORKER)
-    page.goto(f"{site}/book/intro.html")
+    page.goto(f"{site}/book/00_intro.html")
     stage = explore(page)
     page.wait_for_function("requests.length")
     page.wait_for_function("replyCount === 3", polling=POLL_INTERVAL_MS)
@@ -249,7 +249,7 @@ def branch_from_start(stage):
 
 @pytest.mark.slow
 def test_file_url_shows_advice_and_keeps_playback(book, page, link):
-    page.goto((book / "book" / "intro.html").as_uri() + link)
+    page.goto((book / "book" / "00_intro.html").as_uri() + link)
     stage = page.get_by_role("dialog")
     note = stage.locator(".cl-note", has_text="Serve the folder")
     expect(note).to_contain_text("This link cannot be opened: ")
@@ -264,7 +264,7 @@ def test_file_url_shows_advice_and_keeps_playback(book, page, link):
 def test_load_failure_keeps_playback(site, new_page):
     page = new_page()
     page.route("**/pyodide/**", lambda route: route.fulfill(status=404, body=""))
-    page.goto(f"{site}/book/intro.html")
+    page.goto(f"{site}/book/00_intro.html")
     stage = explore(page)
     open_tab(stage, "What if")
     press(stage, "Simulate from here")
@@ -276,7 +276,7 @@ def test_load_failure_keeps_playback(site, new_page):
 @pytest.mark.slow
 def test_bank_recovers_from_its_crash_and_takes_deposits(site, new_page):
     page = new_page(reduced_motion="reduce")
-    page.goto(f"{site}/book/replication.html")
+    page.goto(f"{site}/book/05_replication.html")
     figure = page.locator("#the-bank-account-on-raft .cell_output").last
     figure.scroll_into_view_if_needed()
     stage = recover_and_deposit(page, figure)

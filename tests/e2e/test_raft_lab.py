@@ -94,7 +94,7 @@ def test_new_leader_takes_under_six_seconds_of_playback(open_lab):
 def test_front_page_leads_to_a_second_leader_while_python_loads(new_page, site, width, height):
     page, held = new_page(width=width, height=height, has_touch=True, save_data=False, reduced_motion="reduce"), []
     page.context.route("**/pyodide.mjs", lambda route: held.append(route))
-    load_page(page, f"{site}/book/intro.html")
+    load_page(page, f"{site}/book/00_intro.html")
     with page.context.expect_event("request", lambda request: request.url.endswith("pyodide.mjs")):
         page.get_by_role("link", name="Crash a Raft leader").tap()
     for part in ".cl-missions", ".cl-picture", ".cl-notes", ".cl-instruction", ".cl-toggle", ".cl-primary":

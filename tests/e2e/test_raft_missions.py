@@ -249,7 +249,7 @@ def test_replay_pauses_at_the_refusal_with_the_entry_intact(open_recorded):
         expect(page.locator(".entry.named:not(.struck)")).to_have_count(4)
         press(page, "Try again")
     page.reload()
-    expect(page.get_by_role("link", name="Why Raft needs each rule")).to_have_attribute("href", "raft_rules.html")
+    expect(page.get_by_role("link", name="Why Raft needs each rule")).to_have_attribute("href", "05a_raft_rules.html")
 
 
 def test_slow_attack_in_the_sandbox_is_replayed_to_its_refusal(show, lab):

@@ -74,7 +74,7 @@ def test_reload_returns_to_the_same_challenge(open_page, screen, has_anchoring):
 
 
 def test_leaving_raises_no_error_once_storage_has_filled_up(open_page):
-    page = open_page("consensus.html", {})
+    page = open_page("01_consensus.html", {})
     scroll_to(page.locator("h2").first, -200)
     page.evaluate(f"() => {{ {STORAGE_FULL} document.dispatchEvent(new Event('visibilitychange')); }}")
     assert page.evaluate("history.scrollRestoration") == "auto"
@@ -84,7 +84,7 @@ def test_leaving_raises_no_error_once_storage_has_filled_up(open_page):
     "fragment", ["#run=one-ballot&step=2", slow("#figure=one-ballot&step=2"), slow("#why-paxos-is-safe")]
 )
 def test_reload_prefers_the_reader_s_place_to_the_link_that_they_came_by(open_page, fragment):
-    page = open_page(f"paxos.html{fragment}", LAPTOP)
+    page = open_page(f"04_paxos.html{fragment}", LAPTOP)
     page.keyboard.press("Escape")
     heading = page.locator("#summary > h2")
     scroll_to(heading, 200)
@@ -94,7 +94,7 @@ def test_reload_prefers_the_reader_s_place_to_the_link_that_they_came_by(open_pa
 
 
 def test_back_button_returns_to_the_same_place(open_page, site):
-    page = open_page("paxos.html", LAPTOP)
+    page = open_page("04_paxos.html", LAPTOP)
     heading = page.locator("#why-paxos-is-safe > h2")
     scroll_to(heading, 300)
     page.evaluate("location.hash = 'summary'")
@@ -117,7 +117,7 @@ def test_links_to_headings_end_at_the_heading(open_page, screen, has_anchoring):
 @every_screen_and_browser
 @pytest.mark.parametrize(
     ("address", "selector"),
-    [("paxos.html", "#why-paxos-is-safe > p"), slow("reference/api/widgets.html", "#saving-and-sharing-a-run > p")],
+    [("04_paxos.html", "#why-paxos-is-safe > p"), slow("reference/api/widgets.html", "#saving-and-sharing-a-run > p")],
     ids=["chapter", "reference"],
 )
 def test_text_stays_when_the_width_changes(open_page, address, selector, screen, has_anchoring):
@@ -131,7 +131,7 @@ def test_text_stays_when_the_width_changes(open_page, address, selector, screen,
 
 
 def test_reader_can_scroll_away_from_a_link(open_page):
-    page = open_page("paxos.html#why-paxos-is-safe", LAPTOP)
+    page = open_page("04_paxos.html#why-paxos-is-safe", LAPTOP)
     heading = page.locator("#why-paxos-is-safe > h2")
     expect_below_header(heading)
     top = heading.bounding_box()["y"]

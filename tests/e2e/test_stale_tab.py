@@ -49,7 +49,7 @@ def fail_to_load(path, respond, site, new_page):
     files, act, _ = PATHS[path]
     page = new_page(logs=(), reduced_motion="reduce")
     page.context.route(f"**/_static/{files}", respond)
-    page.goto(f"{site}/book/consensus.html")
+    page.goto(f"{site}/book/01_consensus.html")
     return page, act(page)
 
 

@@ -277,7 +277,7 @@ def scroll_into_window(widget, share):
 
 @pytest.mark.parametrize("screen", [LAPTOP, slow(PHONE)], ids=["laptop", "phone"])
 def test_entrance_plays_once_when_the_figure_comes_into_view(open_chapter, screen):
-    widget = find_widget(open_chapter("paxos", **screen), "A promise")
+    widget = find_widget(open_chapter("04_paxos", **screen), "A promise")
     # Approach as a reader does. After a jump, the figures above would shrink and pull this one into view.
     widget.evaluate("widget => scrollBy(0, widget.getBoundingClientRect().top - 2.5 * innerHeight)")
     widget.locator(".cl-picture > svg").wait_for(state="attached")
@@ -292,7 +292,7 @@ def test_entrance_plays_once_when_the_figure_comes_into_view(open_chapter, scree
 
 
 def test_there_is_no_entrance_with_reduced_motion(open_chapter):
-    widget = find_widget(open_chapter("paxos", reduced_motion="reduce"), "A promise")
+    widget = find_widget(open_chapter("04_paxos", reduced_motion="reduce"), "A promise")
     scroll_into_window(widget, 0.1)
     assert get_position(widget) == 2
 
@@ -304,7 +304,7 @@ def scroll_bottom_to(element, y):
 
 def open_question(open_chapter, **options):
     """Return a question that is partly in view, and the figure that waits under it."""
-    page = open_chapter("paxos", "#what-has-to-be-on-disk", **options)
+    page = open_chapter("04_paxos", "#what-has-to-be-on-disk", **options)
     question = page.locator("#what-has-to-be-on-disk .cl-predict")
     widget = find_widget(page, "A restart")
     question.locator(".cl-choices").wait_for()
@@ -343,7 +343,7 @@ def test_jumping_past_a_question_reveals_the_ending(open_chapter, is_mounted):
         question, widget = open_question(open_chapter, **PHONE)
         scroll_bottom_to(question, 2000)
     else:
-        widget = find_widget(open_chapter("paxos", **PHONE), "A restart")
+        widget = find_widget(open_chapter("04_paxos", **PHONE), "A restart")
     scroll_bottom_to(widget, 200)
     widget.locator(".cl-picture > svg").wait_for(state="attached")
     scroll_bottom_to(widget, 200)
@@ -397,7 +397,7 @@ def test_reader_who_only_scrolls_sees_each_resting_step(open_chapter, name, scre
 
 
 def test_contents_open_from_a_button_where_the_steps_take_their_place(open_chapter):
-    page = open_chapter("paxos", **LAPTOP)
+    page = open_chapter("04_paxos", **LAPTOP)
     for heading in "Why Paxos is safe", "Summary":
         link = page.get_by_role("navigation", name="Contents").get_by_role("link", name=heading)
         expect(link).to_be_hidden()

@@ -49,7 +49,7 @@ def test_each_kind_of_widget_gives_the_same_still_twice(kind, chromium):
 def test_page_fetches_its_stills_only_for_print(site, page):
     urls = set()
     page.on("request", lambda request: "/still-" in request.url and urls.add(request.url))
-    load_page(page, f"{site}/book/consensus.html")
+    load_page(page, f"{site}/book/01_consensus.html")
     scroll_to_widget(page.locator("[data-widget=figure]").last)
     assert not urls
     page.pdf()
@@ -59,7 +59,7 @@ def test_page_fetches_its_stills_only_for_print(site, page):
 def test_widget_that_fails_to_load_shows_its_still(site, new_page):
     page = new_page(logs=())
     page.context.route("**/_static/module-book-*", lambda route: route.abort())
-    page.goto(f"{site}/book/flp.html")
+    page.goto(f"{site}/book/03_flp.html")
     game = page.locator("[data-widget=adversary_game]")
     scroll_to_widget(game)
     expect(game.locator(".cl-still")).to_be_visible()
@@ -68,7 +68,7 @@ def test_widget_that_fails_to_load_shows_its_still(site, new_page):
 def test_page_whose_main_script_is_missing_shows_every_still(site, new_page):
     page = new_page(logs=())
     page.context.route("**/_static/widgets-*", lambda route: route.fulfill(status=404))
-    page.goto(f"{site}/book/voting.html")
+    page.goto(f"{site}/book/02_voting.html")
     stills = page.locator(".cl-still")
     expect(stills.first).to_be_visible()
     expect(stills.locator("visible=true")).to_have_count(stills.count())

@@ -9,7 +9,7 @@ from tests.browser import STORAGE_BLOCKED, STORAGE_FULL, load_page, scroll_to_wi
 from tests.e2e.pages import WIDGET_PAGES
 
 
-@pytest.mark.parametrize("name", ["book/consensus.html", slow("book/glossary.html")])
+@pytest.mark.parametrize("name", ["book/01_consensus.html", slow("book/glossary.html")])
 def test_icons_menus_and_tooltips_render(name, site, page):
     load_page(page, f"{site}/{name}")
     page.wait_for_function("[...document.fonts].some(font => font.family === 'Icons' && font.status === 'loaded')")
@@ -24,7 +24,7 @@ def test_icons_menus_and_tooltips_render(name, site, page):
     page.locator(".tooltip.show").wait_for()
 
 
-@pytest.mark.parametrize("name", ["book/intro.html", "book/glossary.html", "search.html"])
+@pytest.mark.parametrize("name", ["book/00_intro.html", "book/glossary.html", "search.html"])
 def test_page_opts_out_of_dark_reader(name, book):
     soup = BeautifulSoup((book / name).read_text(encoding="utf-8"), "html.parser")
     assert soup.select("head > meta[name=darkreader-lock]")
@@ -48,7 +48,7 @@ READ_CODE_STYLES = """() => {
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 def test_listings_and_widgets_share_a_code_style(scheme, site, new_page):
     page = new_page(color_scheme=scheme)
-    load_page(page, f"{site}/book/paxos.html")
+    load_page(page, f"{site}/book/04_paxos.html")
     listing, widget = page.evaluate(READ_CODE_STYLES)
     assert listing == widget and len({color for _, color, _ in listing}) == 4
 
@@ -67,7 +67,7 @@ def test_search_opens_by_keyboard_and_finds_results(width, site, new_page):
 
 
 def test_each_toggle_in_the_sidebar_is_named_for_what_it_opens(site, page):
-    load_page(page, f"{site}/book/paxos.html")
+    load_page(page, f"{site}/book/04_paxos.html")
     toggles = page.locator(".bd-docs-nav summary")
     names = toggles.evaluate_all("toggles => toggles.map(toggle => toggle.ariaLabel ?? toggle.textContent.trim())")
     assert {"Chapters", "Reference", "Subpages of 5. State machine replication"} <= set(names)
@@ -151,7 +151,7 @@ REMOVE_DUPLICATE_WIDGETS = """document.addEventListener("first-frame", () => {
 @pytest.mark.slow
 def test_widgets_print_as_static_content_without_answers(site, page):
     page.add_init_script(REMOVE_DUPLICATE_WIDGETS)
-    load_page(page, f"{site}/book/flp.html")
+    load_page(page, f"{site}/book/03_flp.html")
     widgets = page.locator("[data-widget]")
     for widget in widgets.all():
         scroll_to_widget(widget)
@@ -186,9 +186,9 @@ def test_layout_below_first_widget_is_deferred_except_on_reload(site, page):
     assert page.evaluate("window.layoutDeferred") is False
 
 
-@pytest.mark.parametrize(("name", "current"), [("intro", []), ("paxos", []), ("glossary", ["Reference"])])
+@pytest.mark.parametrize(("name", "current"), [("00_intro", []), ("04_paxos", []), ("glossary", ["Reference"])])
 def test_sidebar_expands_chapters_playgrounds_and_current_part(name, current, book):
     soup = BeautifulSoup((book / "book" / f"{name}.html").read_text(encoding="utf-8"), "html.parser")
     expanded = soup.select("li.toctree-l0 > details[open] > summary")
     assert [summary.get_text(strip=True) for summary in expanded] == ["Chapters", "Playgrounds", *current]
-    assert soup.select_one("li.toctree-l1 > details[open] a[href$='raft_rules.html']")
+    assert soup.select_one("li.toctree-l1 > details[open] a[href$='05a_raft_rules.html']")

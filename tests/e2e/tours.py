@@ -151,20 +151,20 @@ UNPAGED = {
 }
 # By name: the page, the widget's kind, its index among those of its kind, and the tour.
 TOURS = {
-    "figure": ("voting", "figure", 0, tour_figure),
+    "figure": ("02_voting", "figure", 0, tour_figure),
     "stage": ("deeper/checking", "stage", 0, tour_stage),
-    "state_graph": ("flp", "state_graph", 0, tour_state_graph),
-    "animation": ("voting", "experiment", 0, tour_experiment),
-    "plot": ("voting", "experiment", 1, tour_experiment),
-    "predict": ("voting", "predict", 0, tour_predict),
+    "state_graph": ("03_flp", "state_graph", 0, tour_state_graph),
+    "animation": ("02_voting", "experiment", 0, tour_experiment),
+    "plot": ("02_voting", "experiment", 1, tour_experiment),
+    "predict": ("02_voting", "predict", 0, tour_predict),
     "quiz": ("posttest", "quiz", 0, tour_quiz),
     "derive": ("derive_paxos", "derive", 0, tour_derive),
-    "adversary_game": ("flp", "adversary_game", 0, tour_game),
+    "adversary_game": ("03_flp", "adversary_game", 0, tour_game),
     "raft_lab": ("raft_playground", "raft_lab", 0, tour_raft_lab),
-    "majorities": ("voting", "majorities", 0, tour_majorities),
-    "linearization_points": ("building_on_the_log", "linearization_points", 0, tour_linearization_points),
+    "majorities": ("02_voting", "majorities", 0, tour_majorities),
+    "linearization_points": ("05b_building_on_the_log", "linearization_points", 0, tour_linearization_points),
     "exercise": (None, "exercise", 0, tour_exercise),
-    "listing": ("voting", "listing", 0, tour_listing),
+    "listing": ("02_voting", "listing", 0, tour_listing),
     "outcome": (None, "outcome", 0, tour_outcome),
 }
 

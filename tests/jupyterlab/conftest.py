@@ -150,5 +150,5 @@ def book_runs(site, chromium):
     """Return the runs that `run_session` produces in the built book."""
     with page_factory(chromium) as new_page:
         page = new_page(reduced_motion="reduce")
-        page.goto(f"{site}/book/intro.html")
+        page.goto(f"{site}/book/00_intro.html")
         return run_session(page)

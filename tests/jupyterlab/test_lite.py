@@ -26,7 +26,7 @@ from tests.jupyterlab.chapter import (
 from tools.lite import compute_edition
 from tools.notebooks import WIDGET_VIEW
 
-CHAPTERS = "consensus", "voting", "flp", "paxos", "replication"
+CHAPTERS = "01_consensus", "02_voting", "03_flp", "04_paxos", "05_replication"
 EDITION = compute_edition()
 
 
@@ -75,7 +75,7 @@ def test_pictures_are_beside_their_notebooks(book):
 def test_edition_changes_only_with_the_sources_of_cells(tmp_path):
     def name(source, **rest):
         cell = {"cell_type": "code", "source": source, **rest}
-        (tmp_path / "voting.ipynb").write_text(json.dumps({"cells": [cell]}), encoding="utf-8")
+        (tmp_path / "02_voting.ipynb").write_text(json.dumps({"cells": [cell]}), encoding="utf-8")
         return compute_edition(tmp_path)
 
     first = name("a\nb")
@@ -97,13 +97,13 @@ def lite(chromium, site):
     """Open JupyterLite from the introduction's launch button, once for the whole module."""
     with page_factory(chromium) as new_page:
         page = new_page()
-        page.goto(f"{site}/book/intro.html")
+        page.goto(f"{site}/book/00_intro.html")
         page.get_by_role("button", name="Launch interactive content").click()
         url = page.get_by_role("link", name="JupyterLite").evaluate("link => link.href")
         page.close()
         page = new_page(height=1300, logs=(), reduced_motion="reduce")
         open_chapter(page, url)
-        assert page.evaluate(f"{NOTEBOOK}.context.path") == f"book/intro-{EDITION}.ipynb"
+        assert page.evaluate(f"{NOTEBOOK}.context.path") == f"book/00_intro-{EDITION}.ipynb"
         yield page
 
 
@@ -137,7 +137,7 @@ SAVE_AND_READ = f"""async () => {{
 
 
 def test_introduction_runs_and_stage_forks(lite):
-    assert_every_cell_runs(lite, "intro")
+    assert_every_cell_runs(lite, "00_intro")
     stage = explore(lite)
     fork_at(stage, 4)
     stage.get_by_role("button", name="Undo").wait_for()
@@ -179,7 +179,7 @@ def test_progress_bars_need_no_threads(lite):
 @pytest.mark.parametrize("chapter", CHAPTERS)
 def test_every_cell_runs(lite, chapter):
     _animation, *plots = (cell for cell in assert_every_cell_runs(lite, chapter) if "\nExperiment(" in cell["source"])
-    assert bool(plots) == (chapter != "flp")
+    assert bool(plots) == (chapter != "03_flp")
     for plot in plots:
         assert "<tr aria-current" in plot["outputs"][0]["data"]["text/html"]  # The numbers replace the plot.
     move_every_slider(lite)

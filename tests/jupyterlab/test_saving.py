@@ -330,7 +330,7 @@ def test_edit_during_the_last_write_is_marked_as_unsaved(page):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("chapter", ["flp", "paxos"])
+@pytest.mark.parametrize("chapter", ["03_flp", "04_paxos"])
 def test_run_chapter_fits_the_default_limit_of_nginx_with_its_pictures(page, chapter):
     path = create_notebook(page, FIGURE, *read_file(page, f"book/{chapter}.ipynb").cells)
     run(page)
@@ -341,7 +341,7 @@ def test_run_chapter_fits_the_default_limit_of_nginx_with_its_pictures(page, cha
 
 
 def test_partly_run_chapter_is_saved_without_any_picture_once_it_is_too_large(page):
-    stored = [cell for cell in read_file(page, "book/paxos.ipynb").cells if cell.get("outputs")]
+    stored = [cell for cell in read_file(page, "book/04_paxos.ipynb").cells if cell.get("outputs")]
     path = create_notebook(page, FIGURE, *stored)
     expected = [remove_still(data["text/html"]) for data in list_pictured_outputs(read_file(page, path))]
     assert any(read_pictures(page, path))

@@ -14,8 +14,8 @@ from tests.tools.checkout import Checkout
 pytestmark = pytest.mark.slow
 
 EDITS = {  # the file, its old and new text, and a built file that must show the edit
-    "prose": ("book/voting.ipynb", '"# Voting', '"# Edited voting', "book/paxos.html"),  # in the sidebar
-    "cell": ("book/paxos.ipynb", ' "class Paxos(Node):', ' "class Paxos(Node):  # Edited', "*/*-listing_Paxos-*"),
+    "prose": ("book/02_voting.ipynb", '"# Voting', '"# Edited voting', "book/04_paxos.html"),  # in the sidebar
+    "cell": ("book/04_paxos.ipynb", ' "class Paxos(Node):', ' "class Paxos(Node):  # Edited', "*/*-listing_Paxos-*"),
     "library": ("consensus_lab/model/node.py", "One node of a protocol", "Edited", "book/reference/api/model.html"),
     "script": ("web/book/hosts/worker.ts", "Python crashed", "Edited", "*/module-python-*"),
     "style": ("book/_styles/typography.css", "*/", "Edited */", "_static/book.css"),
@@ -77,7 +77,7 @@ def test_pages_work_before_jupyterlite_is_ready(checkout, new_page):
     hold_lite = "real = build.build_lite; build.build_lite = lambda *args: (open('release'), real(*args))"
     with checkout.preview(hold_lite) as url:
         page = new_page(logs=(), reduced_motion="reduce")
-        load_page(page, f"{url}book/consensus.html")
+        load_page(page, f"{url}book/01_consensus.html")
         editor = open_editor(page, "Coordinator")
         check(editor)
         assert get_headline(editor) == "Termination is violated"

@@ -75,13 +75,13 @@ def test_payloads_are_compared_by_their_contents_at_any_depth():
 
 @pytest.mark.slow
 def test_nbval_accepts_other_bytes_but_not_a_figure_that_has_lost_its_narration(tmp_path):
-    notebook = nbformat.read(BOOK / "intro.ipynb", as_version=4)
+    notebook = nbformat.read(BOOK / "00_intro.ipynb", as_version=4)
     cell = next(cell for cell in notebook.cells if "Figure(" in cell.source)
     data = cell.outputs[0].data
     packed = re.search('zlib">([^<]+)', data["text/html"])[1]
     other = base64.b64encode(zlib.compress(zlib.decompress(base64.b64decode(packed)), 1)).decode()
     data["text/html"] = data["text/html"].replace(packed, other)
-    path = tmp_path / "intro.ipynb"
+    path = tmp_path / "00_intro.ipynb"
     nbformat.write(notebook, path)
     assert other != packed and run_nbval(path).returncode == 0
 

@@ -54,8 +54,8 @@ def test_other_remote_leaves_the_configured_address(remote, clone):
 def test_only_links_out_of_the_book_lead_to_the_repository(remote, link, clone, tmp_path):
     clone(remote)
     page = tmp_path / "book" / "how_to" / "page.ipynb"
-    markdown = "[FLP](../flp.ipynb) and [notes](../../docs/teaching.md)"
-    assert repository.link_to_repository(markdown, page) == f"[FLP](../flp.ipynb) and {link}"
+    markdown = "[FLP](../03_flp.ipynb) and [notes](../../docs/teaching.md)"
+    assert repository.link_to_repository(markdown, page) == f"[FLP](../03_flp.ipynb) and {link}"
 
 
 def build_with_buttons(folder):
@@ -94,7 +94,7 @@ def test_page_links_to_the_fork(book_url, origin, prefix, clone, tmp_path, monke
     assert "https://mybinder.org/v2/gh/alice/fork/main?urlpath=lab/tree/index.ipynb" in html
     assert f"{FORK}/issues/new" in html
     assert f'<link rel="canonical" href="{origin}{prefix}index.html"' in html
-    assert f"{origin}{prefix}_static/previews/intro-card.png" in html
+    assert f"{origin}{prefix}_static/previews/00_intro-card.png" in html
     assert f'href="{prefix}_static/' in (tmp_path / "_build" / "html" / "404.html").read_text(encoding="utf-8")
 
 

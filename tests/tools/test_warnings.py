@@ -13,7 +13,7 @@ pytestmark = pytest.mark.ci
 
 TOC = """
 format: jb-book
-root: book/intro
+root: book/00_intro
 chapters:
   - file: book/ballots
   - file: book/odd_notebook
@@ -57,7 +57,7 @@ def checkout(tmp_path_factory):
     book = checkout.root / "book"
     checkout.edit("_config.yml", "title: Consensus Lab", "title: Systems 101")
     (checkout.root / "_toc.yml").write_text(TOC)
-    (book / "voting.ipynb").rename(book / "ballots.ipynb")
+    (book / "02_voting.ipynb").rename(book / "ballots.ipynb")
     store(write_notebook(book / "odd_notebook.ipynb", WRITES_TO_STDERR))
     (book / "odd_markdown.md").write_text(MARKDOWN_NOTEBOOK)
     return checkout
@@ -76,9 +76,9 @@ def output(checkout):
         ("odd_notebook.ipynb", "mermaid"),
         ("odd_notebook.ipynb", "references.bib"),
         ("odd_markdown.md", "MyST Markdown notebook"),
-        ("intro.ipynb", "paxos"),
-        ("chapters/voting/listings.py", "book/voting.ipynb"),
-        ("book/previews.yml", "voting"),
+        ("00_intro.ipynb", "04_paxos"),
+        ("chapters/voting/listings.py", "book/02_voting.ipynb"),
+        ("book/previews.yml", "02_voting"),
     ],
 )
 def test_build_names_the_file_and_goes_on(file, problem, output):
@@ -88,7 +88,7 @@ def test_build_names_the_file_and_goes_on(file, problem, output):
 def test_title_is_set_in_one_place(checkout, output):
     html = (checkout.site / "book/odd_notebook.html").read_text(encoding="utf-8")
     assert 'logo__title">Systems 101<' in html
-    assert "> Systems 101</p>" in (checkout.site / "book/intro.html").read_text(encoding="utf-8")
+    assert "> Systems 101</p>" in (checkout.site / "book/00_intro.html").read_text(encoding="utf-8")
     lite = json.loads((checkout.site / "lite/jupyter-lite.json").read_bytes())
     assert lite["jupyter-config-data"]["appName"] == "Systems 101"
 

@@ -12,12 +12,12 @@ from consensus_book.chapters.replication import questions as replication
 from consensus_book.chapters.voting import questions as voting
 
 CHAPTERS = {  # page name -> questions, in page order
-    "consensus": consensus.QUESTIONS,
-    "voting": voting.QUESTIONS,
-    "flp": flp.QUESTIONS,
-    "paxos": paxos.QUESTIONS,
-    "replication": replication.QUESTIONS,
-    "raft_rules": replication.RAFT_RULES,
-    "building_on_the_log": replication.BUILDING_ON_THE_LOG,
+    "01_consensus": consensus.QUESTIONS,
+    "02_voting": voting.QUESTIONS,
+    "03_flp": flp.QUESTIONS,
+    "04_paxos": paxos.QUESTIONS,
+    "05_replication": replication.QUESTIONS,
+    "05a_raft_rules": replication.RAFT_RULES,
+    "05b_building_on_the_log": replication.BUILDING_ON_THE_LOG,
 }
 QUESTIONS = {question.name: question for question in chain.from_iterable(CHAPTERS.values())}

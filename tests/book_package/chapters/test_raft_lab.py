@@ -228,11 +228,11 @@ def test_crashed_server_looks_the_same_in_every_excerpt(rule):
 
 
 def test_switches_are_grouped_under_the_rules_that_the_book_names():
-    prose = " ".join(cell.source for cell in read_cells("raft_rules") if cell.cell_type == "markdown")
+    prose = " ".join(cell.source for cell in read_cells("05a_raft_rules") if cell.cell_type == "markdown")
     groups = {VARIANTS[rule].group for rule in RULES}
     assert len(groups) == 6
     assert [group for group in groups if f"**{group.lower()}**" not in prose] == [], (
-        "book/raft_rules.ipynb must name each group in bold; restore the name, or rename it in raft_lab/variants.py"
+        "book/05a_raft_rules.ipynb must name each group in bold; restore the name, or rename it in raft_lab/variants.py"
     )
 
 

@@ -41,13 +41,13 @@ def test_every_question_has_a_refutation():
     assert all(question.misconceptions for question in QUESTIONS.values())
 
 
-@pytest.mark.parametrize("question", CHAPTERS["consensus"], ids=lambda question: question.name)
+@pytest.mark.parametrize("question", CHAPTERS["01_consensus"], ids=lambda question: question.name)
 def test_questions_about_an_order_are_refuted_with_an_order(question):
     for belief in question.misconceptions:
         assert set(belief.run.system.proposals.values()) == {"shipped", "canceled"}
 
 
-@pytest.mark.parametrize("question", CHAPTERS["voting"], ids=lambda question: question.name)
+@pytest.mark.parametrize("question", CHAPTERS["02_voting"], ids=lambda question: question.name)
 def test_questions_about_a_vote_are_refuted_with_a_vote(question):
     assert all(issubclass(belief.run.system.classes[0], MajorityVote) for belief in question.misconceptions)
 

@@ -9,7 +9,7 @@ POSTTEST = (
     QuizQuestion(
         "timeouts",
         "A slow node looks the same as a crashed one",
-        "building_on_the_log",
+        "05b_building_on_the_log",
         "A worker holds a lock that expires after 30 seconds. Once, it froze for 40 seconds, woke up, and overwrote a "
         "file that the next lock holder had written. Which change rules that out for a freeze of any length?",
         (
@@ -23,7 +23,7 @@ POSTTEST = (
     QuizQuestion(
         "partitions",
         "A majority counts all nodes, not just those that reply",
-        "voting",
+        "02_voting",
         "You run four servers, two in each of two data centers, and a write needs a majority of the servers. You want "
         "writes to continue safely and automatically if either data center becomes unreachable. What should you "
         "change?",
@@ -40,7 +40,7 @@ POSTTEST = (
     QuizQuestion(
         "durability",
         "Majorities only work if nodes remember their votes",
-        "paxos",
+        "04_paxos",
         "Three servers acknowledge a write once two of them have it on disk. A read asks any two servers and takes "
         "the newer value. An operator replaces one server’s disk with a blank one and puts the server straight back "
         "into service. Can a read now miss an acknowledged write?",
@@ -55,7 +55,7 @@ POSTTEST = (
     QuizQuestion(
         "flp",
         "Safety can be guaranteed, but progress depends on timing",
-        "flp",
+        "03_flp",
         "Your cluster runs a correct implementation of Paxos or Raft. A bad configuration change makes its timeouts "
         "much shorter than the network’s delay. What’s the worst that can happen to its writes?",
         (
@@ -69,7 +69,7 @@ POSTTEST = (
     QuizQuestion(
         "chosen",
         "A value can be chosen before anyone knows it",
-        "paxos",
+        "04_paxos",
         "In a correct majority-based cluster, the current leader copies a new write to three of five servers, "
         "counting itself. It crashes before any acknowledgment reaches it, and the client times out. The other "
         "servers elect a new leader and resume work. What happens to the write?",
@@ -84,7 +84,7 @@ POSTTEST = (
     QuizQuestion(
         "latest-vote",
         "A majority’s latest votes show what may have been chosen",
-        "paxos",
+        "04_paxos",
         "Five servers store a setting. Each attempt to set it has a number, and succeeds if three servers accept it. "
         "You begin attempt 8. Three servers reply that they’ve never accepted anything and will reject lower attempts "
         "from now on. You send out “on”. Then a fourth replies that it accepted “off” in attempt 7. What should you "
@@ -100,7 +100,7 @@ POSTTEST = (
     QuizQuestion(
         "conflicting-votes",
         "Of conflicting votes, the one with the highest ballot counts",
-        "paxos",
+        "04_paxos",
         "Five servers use Paxos to pick a region for a backup. You’d like “north”, and three servers have promised "
         "your ballot, 9. Two of them last voted for “east”, in ballot 4. The third last voted for “west”, in ballot 6. "
         "The other two don’t answer. Which region is it safe to propose?",
@@ -115,7 +115,7 @@ POSTTEST = (
     QuizQuestion(
         "election-restriction",
         "A new leader must already have every committed entry",
-        "raft_rules",
+        "05a_raft_rules",
         "The leader of a three-server Raft cluster dies for good. One survivor has 9 log entries, the last from term "
         "2. The other has 6, the last from term 3. They can reach each other. Which can become the next leader?",
         (
@@ -130,7 +130,7 @@ POSTTEST = (
     QuizQuestion(
         "stale-reads",
         "A leader may have been replaced without knowing it",
-        "building_on_the_log",
+        "05b_building_on_the_log",
         "After an admin revokes an API key, every later check must reject it. The keys are stored in a five-server "
         "cluster with an elected leader, and the network sometimes partitions. Which way of checking a key meets the "
         "requirement?",
@@ -145,7 +145,7 @@ POSTTEST = (
     QuizQuestion(
         "retries",
         "A retried request may run twice unless it’s deduplicated",
-        "replication",
+        "05_replication",
         "A replicated store applies every request it receives, in one agreed order. Your client sends “set the limit "
         "to 5”, times out, resends it and gets a confirmation. Then it sets the limit to 8, and that’s confirmed too. "
         "Nobody else is writing. Where does the limit end up?",

@@ -168,7 +168,7 @@ class QuizQuestion:
     topic : str
         A short statement of the idea that the question tests.
     page : str
-        The page that teaches it, such as "voting".
+        The page that teaches it, such as "02_voting".
     """
 
     name: str

@@ -15,7 +15,7 @@ _create_case = partial(create_case, proposals=CLICKS, timeouts=None)  # any numb
 
 COORDINATOR = Listing(
     name="Coordinator",
-    chapter="consensus",
+    chapter="01_consensus",
     title="The coordinator",
     scope="3 nodes, with and without a crash",
     context="from consensus_lab import Message, Node",
@@ -39,7 +39,7 @@ COORDINATOR = Listing(
 
 FAILOVER = Listing(
     name="Failover",
-    chapter="consensus",
+    chapter="01_consensus",
     title="Failover",
     scope="3 nodes, with a crash or a slow network",
     context="from consensus_lab import Message, Node\n"

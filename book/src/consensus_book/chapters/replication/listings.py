@@ -112,7 +112,7 @@ def _create_case(prop: Property, description: str, **options: Any) -> Case:
 
 FENCED_STORAGE = Listing(
     name="FencedStorage",
-    chapter="building_on_the_log",
+    chapter="05b_building_on_the_log",
     title="Fenced storage",
     scope="2 workers, a lock that expires, 1 restart",
     context=CONTEXT,

@@ -165,7 +165,7 @@ ENOUGH_COPIES = "len(self.replicas(index)) >= self.majority"
 
 VOTER = Listing(
     name="Voter",
-    chapter="raft_rules",
+    chapter="05a_raft_rules",
     title="Raft's voting rule",
     scope=SCOPE,
     context=IMPORTS,
@@ -192,7 +192,7 @@ VOTER = Listing(
 
 FOLLOWER = Listing(
     name="Follower",
-    chapter="raft_rules",
+    chapter="05a_raft_rules",
     title="Raft's append rule",
     scope=f"{SCOPE}, 2 entries per message",
     # Some mistakes show only if a message can't hold the rest of the log, which would otherwise take 100 entries.
@@ -226,7 +226,7 @@ FOLLOWER = Listing(
 
 COUNTS_COPIES = Listing(
     name="CountsCopies",
-    chapter="raft_rules",
+    chapter="05a_raft_rules",
     title="Raft's commit rule",
     scope=SCOPE,
     context=IMPORTS,

@@ -11,7 +11,7 @@ OUTCOMES = can_all_decide("red", "blue")
 
 MAJORITY_VOTE = Listing(
     name="MajorityVote",
-    chapter="voting",
+    chapter="02_voting",
     title="Majority voting",
     scope="3 or 4 nodes, with duplicates or a crash",
     context="from consensus_lab import Message, Node",
@@ -53,7 +53,7 @@ MAJORITY_VOTE = Listing(
 
 TIE_BREAK_VOTE = Listing(
     name="TieBreakVote",
-    chapter="voting",
+    chapter="02_voting",
     title="The tie-break",
     scope="3 nodes, with a crash or a slow node",
     context="from consensus_lab import Message, Node\n"
