@@ -53,6 +53,7 @@ def start_widgets(page):
 @every_page
 def test_page_loads_within_its_size_limit_and_its_widgets_start(name, site, tab):
     page = tab(width=390, color_scheme="dark", reduced_motion="reduce")
+    page.goto("about:blank")  # The previous page may still be loading an editor.
     client, urls, sizes = page.context.new_cdp_session(page), [], []
     client.send("Network.enable")
     client.send("Network.setCacheDisabled", {"cacheDisabled": True})

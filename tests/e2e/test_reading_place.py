@@ -75,7 +75,7 @@ def test_reload_returns_to_the_same_challenge(open_page, screen, has_anchoring):
 
 def test_leaving_raises_no_error_once_storage_has_filled_up(open_page):
     page = open_page("01_consensus.html", {})
-    scroll_to(page.locator("h2").first, -200)
+    scroll_to(page.locator("article h2").first, -200)
     page.evaluate(f"() => {{ {STORAGE_FULL} document.dispatchEvent(new Event('visibilitychange')); }}")
     assert page.evaluate("history.scrollRestoration") == "auto"
 
