@@ -30,7 +30,7 @@ from consensus_lab import (
     simulate,
     uniform,
 )
-from consensus_lab.protocols import MajorityVote
+from consensus_lab.protocols import MajorityVote, Raft
 from tests.model.small import BOOK, UNLIMITED, make_book_systems
 from tests.simulation.strategies import simulations
 
@@ -369,6 +369,19 @@ def test_until_limits_time():
 def test_max_events_limits_length():
     system = System(Sender, 2, {0: 50})
     assert simulate(system, max_events=17) == simulate(system).rewind(17)
+
+
+@pytest.mark.filterwarnings("error")
+def test_default_limit_warns_if_it_ends_a_run_before_until(monkeypatch):
+    monkeypatch.setattr("consensus_lab.simulation.simulator.DEFAULT_MAX_EVENTS", 20)
+    system = System(Raft, 3)
+    with pytest.warns(RuntimeWarning, match="before until=500; pass a larger max_events") as caught:
+        run = simulate(system, until=500)
+        Simulation(system).run(until=500)
+    assert [warning.filename for warning in caught] == [__file__] * 2
+    assert run.until is None
+    assert simulate(system) == simulate(system, until=500, max_events=20) == run
+    assert simulate(system, after=run, until=run.times[-1] + 0.1).until is not None
 
 
 @pytest.mark.slow
