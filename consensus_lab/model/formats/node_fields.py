@@ -2,7 +2,8 @@
 
 A node ID is a plain `int`, like a slot or a term, so only the way that a run fills a field gives it away. A set or dict
 is taken to be keyed by nodes if a node only ever adds itself, the sender of a message, or everyone at once. That may be
-a coincidence, as when node 0 fills slot 0, so the guess is *certain* only once a key has no other explanation.
+a coincidence, as when node 0 fills slot 0, so the guess is *certain* only once a key has no other explanation. A
+doubtful dict whose values are groups of nodes, as in ``votes[ballot].add(sender)``, is taken to have other keys.
 """
 
 # This module inspects arbitrary values, whose types are unknown.
@@ -43,10 +44,13 @@ def find_node_fields(events: Sequence[Event], configurations: Sequence[Configura
     """Return the names of the sets and dicts that seem to be keyed by node IDs, each with whether that is certain."""
     is_certain: dict[str, bool] = {}
     rejected: set[str] = set()
+    contents: dict[str, list[Value]] = {}  # every value that each dict has held
     everyone = set(configurations[0].system.nodes)
     for step, node, (name, old, new) in _iter_changes(events, configurations):
         if name in rejected or not isinstance(new, KEYED_TYPES):
             continue
+        if isinstance(new, dict):
+            contents.setdefault(name, []).extend(new.values())
         event = events[step - 1] if step else None
         involved = {node, event.envelope.sender} if isinstance(event, Deliver) else {node}
         known = old if isinstance(old, KEYED_TYPES) else ()
@@ -73,7 +77,15 @@ def find_node_fields(events: Sequence[Event], configurations: Sequence[Configura
                 next_indexes = (len(known), len(known) + 1)
                 numbers = _list_numbers(event, configurations[step - 1 : step + 1], name) if event else everyone
                 is_certain[name] = key not in next_indexes and key not in numbers
+    rejected |= {name for name in contents if not is_certain.get(name) and _are_groups(contents[name], everyone)}
     return {name: certain for name, certain in is_certain.items() if name not in rejected}
+
+
+def _are_groups(values: list[Value], nodes: set[int]) -> bool:
+    """Return whether all the values are sets or lists of `nodes`, and not all are empty. A tuple may be a ballot."""
+    if not all(isinstance(value, (set, frozenset, list)) for value in values):
+        return False
+    return any(values) and all(type(item) is int and item in nodes for value in values for item in value)
 
 
 def _iter_changes(
