@@ -52,7 +52,7 @@ def fork(page, k=4):
     go_to(page, k)
     page.locator(".node").nth(2).dispatch_event("click")
     press(page, "Crash")
-    expect(page.locator(".cl-narration > [aria-live]")).to_contain_text("To go on, open the What if tab.")
+    expect_step(page, k + 1)
     page.keyboard.press("Escape")
     simulate_branch(page)
     go_to(page, k + 1)
@@ -88,6 +88,28 @@ def test_list_labels(stage):
     texts = labels.all_text_contents()
     assert {"Timer ‘tie’ of A fires", "Drop", "Duplicate"} <= set(texts)
     assert any(re.fullmatch(r"\w → \w Vote\w+ \w+", text) for text in texts)
+
+
+def test_finished_run_offers_a_proposal_and_nothing_to_simulate(stage):
+    run = simulate(System(MajorityVote, 2, {0: "red"}))
+    page = stage(run, step=len(run), tab="What if")
+    expect(page.locator(".cl-next")).to_contain_text("To propose, click a node in the picture.")
+    press(page, "Simulate from here")
+    expect(page.get_by_text("There is nothing to simulate from here.").first).to_be_attached()
+    expect(list_branches(page)).to_have_count(0)
+
+
+def test_caption_points_to_the_tab_only_while_it_is_closed(stage):
+    page = stage(step=4, tab="What if")
+    page.locator(".node").nth(2).dispatch_event("click")
+    press(page, "Crash")
+    page.keyboard.press("Escape")
+    caption = page.locator(".cl-narration > [aria-live]")
+    for _ in range(2):
+        open_tab(page, "Events")
+        expect(caption).to_contain_text("To go on, open the What if tab.")
+        open_tab(page, "What if")
+        expect(caption).not_to_contain_text("To go on")
 
 
 def test_list_works_with_the_keyboard(stage):

@@ -380,8 +380,10 @@ def test_propose_custom_value(stage):
 
 def test_commands_have_no_text_box_and_only_clients_add_to_a_checked_history(stage):
     scene = split_vote_scene() | {"clients": [2], "proposals": ["1", "2"], "run": {"commands": [1, 2]}}
+    scene["next"] = {}
     scene["properties"][0]["name"] = "Linearizable"
-    page = stage(payload(entry("split", [scene])))
+    page = stage(payload(entry("split", [scene])), PENDING, tab="What if")
+    expect(page.locator(".cl-next")).to_contain_text("To propose, click a client in the picture.")
     page.locator(".node").first.click()
     expect(page.locator(".cl-acts button")).to_have_text(["Crash", "Restart"])
     page.keyboard.press("Escape")

@@ -69,7 +69,7 @@ function listTimerRows(before: NodeState, now: NodeState): Row[] {
 }
 
 /** A server's own write isn't in the clients' history, so a correct read of it would look wrong. */
-function canPropose({ clients, properties }: Run, node: number) {
+export function canPropose({ clients, properties }: Run, node: number) {
   if (!clients || clients.includes(node)) return true;
   return !properties.some(({ name }) => name === "Linearizable");
 }

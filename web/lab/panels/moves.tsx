@@ -61,7 +61,6 @@ export function MoveList(props: Props) {
       {Object.entries(GROUPS).map(([group, title]) => (
         <Group key={group} {...props} group={group} title={title} />
       ))}
-      {!events.length && <Remark text="No more events are possible." />}
     </ul>
   );
 }

@@ -68,6 +68,8 @@ export class Explorer {
     const i = stops.findLastIndex((stop) => stop.k <= k);
     return stops.slice(i, i + 2);
   });
+  /** The label of the tab that the reader has chosen, if any. */
+  readonly tab = signal("");
   readonly hovered = signal<Target | null>(null);
   readonly #selection = signal<{ target: Target; run: Run } | null>(null);
   /** A node stays selected in a fork, but a message may not exist there. */
@@ -153,6 +155,10 @@ export class Explorer {
     this.#change("continue", "simulate from here", async (session, k, fetch) => {
       const { run } = session.run.value;
       const scene = await fetch({ type: "continue", run, at: k, seed: session.freshSeed });
+      if (scene.steps.length === k) {
+        this.tasks.notify("There is nothing to simulate from here.");
+        return;
+      }
       session.addBranch(scene, k);
       this.player.seek(k);
       this.player.play();

@@ -1,6 +1,7 @@
 /* The "What if" tab: choose the next event, or let the simulator choose. */
 
 import { useLayoutEffect, useState } from "preact/hooks";
+import { canPropose } from "../panels/inspector.tsx";
 import { MoveList } from "../panels/moves.tsx";
 import { findBranch, matchesMove } from "../player/branches.ts";
 import { getEnabledEvents } from "../scene/enabled_events.ts";
@@ -65,6 +66,14 @@ function useEnabledEvents(explorer: Explorer) {
   return { events: moves ? getEnabledEvents(run, moves, k) : null, loading };
 }
 
+/** Say where to make a proposal after step k, since the list has only the planned ones. */
+function offerProposal(run: Run, k: number) {
+  const nodes = run.names.map((_, node) => node);
+  const allowed = nodes.filter((node) => canPropose(run, node));
+  if (allowed.every((node) => run.states[k][node].state === "crashed")) return "";
+  return `To propose, click a ${allowed.length < nodes.length ? "client" : "node"} in the picture.`;
+}
+
 export function WhatIf({ explorer }: ExplorerProps) {
   const ref = useKeptFocus();
   const { request } = useServices();
@@ -75,7 +84,9 @@ export function WhatIf({ explorer }: ExplorerProps) {
   const { events, loading } = useEnabledEvents(explorer);
 
   function getPrompt() {
-    if (events) return "Choose what happens next.";
+    const offer = request ? offerProposal(run, k) : "";
+    if (events?.length) return `Choose what happens next. ${offer}`;
+    if (events) return offer || "No more events are possible.";
     if (!request) return "This run is recorded.";
     return player.playing.value ? "Pause to see the events." : "Listing the events…";
   }

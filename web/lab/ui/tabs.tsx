@@ -12,15 +12,20 @@ interface Props {
   panels: Record<string, ComponentChildren>;
   /** The label of the panel to show first. */
   initial?: string;
+  onChoose?(label: string): void;
 }
 
 /** Panels by label, of which one is rendered at a time. Absent panels get no tab. */
 export function Tabs(props: Props) {
   const id = useMemo(createId, []);
   const labels = Object.keys(props.panels).filter((label) => props.panels[label]);
-  const [chosen, choose] = useState(props.initial ?? "");
+  const [chosen, setChosen] = useState(props.initial ?? "");
   const index = Math.max(labels.indexOf(chosen), 0);
 
+  function choose(label: string) {
+    setChosen(label);
+    props.onChoose?.(label);
+  }
   function handleKey(event: KeyboardEvent & { currentTarget: HTMLElement }) {
     if (!DIRECTIONS[event.key] || event.altKey) return;
     const next = (index + DIRECTIONS[event.key] + labels.length) % labels.length;
