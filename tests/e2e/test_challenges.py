@@ -3,14 +3,17 @@
 import re
 
 import pytest
+from bs4 import BeautifulSoup
 from playwright.sync_api import expect
 
+from consensus_book.chapters.replication.raft_lab.widget import SECTIONS
 from consensus_book.exercises import CATALOG
 from tests.book_package.challenges.raft_matrix import edit
 from tests.book_package.challenges.raft_mistakes import MISTAKES
 from tests.book_package.grading.answers import read_solution
 from tests.browser import scroll_to_widget, slow
 from tests.e2e.editor import check, download_code, enter_code, find_exercise
+from tools.notebooks import BOOK
 
 RAFT_STEPS = "raft_election", "raft_replication", "raft_commit", "write_raft"
 
@@ -149,6 +152,8 @@ def test_playground_runs_the_saved_draft_and_stops_at_its_error(challenges, site
     enter_code(task, solution.replace("self.current_term += 1", "while True: pass"))
     lab.get_by_role("button", name="Run your Raft").click()
     lab.get_by_text("Running your Raft").wait_for()
+    link = lab.locator(".cl-running").get_by_role("link", name=CATALOG["raft_election"].title)
+    expect(link).to_have_attribute("href", "./challenges.html#leader-election")
     expect(lab.get_by_label("Rule turned off")).to_have_count(0)
     expect(lab.locator(".cl-violation")).to_contain_text("did not end")
     expect(lab.locator(".cl-line.key")).to_contain_text("while True")
@@ -158,6 +163,16 @@ def test_playground_runs_the_saved_draft_and_stops_at_its_error(challenges, site
     lab.get_by_role("button", name="More…").click()
     lab.get_by_role("button", name="Run the book’s Raft").click()
     expect(lab.get_by_label("Rule turned off")).to_be_visible()
+
+
+def test_links_to_references_and_challenges_resolve(book):
+    for _, file in {exercise.reference for exercise in CATALOG.values() if exercise.reference}:
+        assert (BOOK / file).exists(), f"an exercise's reference must be a file in book/, got {file}; correct it"
+    soup = BeautifulSoup((book / "book/challenges.html").read_text(encoding="utf-8"), "html.parser")
+    for name, section in SECTIONS.items():
+        assert CATALOG[name].title in str(soup.find(id=section)), (
+            f"challenges.html must have {name} in the section {section!r}; correct SECTIONS in raft_lab/widget.py"
+        )
 
 
 def test_pass_is_remembered_with_its_code_and_leads_to_the_next_challenge(challenges):

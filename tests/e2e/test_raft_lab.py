@@ -55,6 +55,13 @@ def test_opens_with_a_leader_a_committed_entry_and_no_mission_done(open_lab):
     expect(page.locator("[data-mission]:not([data-done])")).to_have_count(4)
 
 
+def test_servers_stay_put_on_a_phone_when_the_last_majority_leaves_the_excerpt(open_lab):
+    page = open_lab(width=390, height=844)
+    boxes = [get_server(page, node).bounding_box() for node in range(5)]
+    skip(page, 300)
+    assert [get_server(page, node).bounding_box() for node in range(5)] == boxes
+
+
 def test_recorded_crash_plays_without_python_and_again_after_rewinding(open_lab):
     page = open_lab(request="null")
     skip(page, 30)

@@ -18,7 +18,7 @@ export interface ExercisePayload {
   /** The starter code comes first. */
   templates: Template[];
   /** The title of a page to keep open, and its path without a suffix. */
-  reference?: [title: string, path: string];
+  reference?: [title: string, file: string];
   /** For a listing, its printed code, and the code that defines the names which it takes from earlier cells. */
   original?: string;
   context?: string;

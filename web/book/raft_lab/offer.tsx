@@ -38,7 +38,7 @@ export function PlaygroundOffer({ exercise, code }: { exercise: string; code: st
           onClose={() => setExcerpt(null)}
         >
           <div class="cl-stage cl-raft_lab">
-            <RaftLab payload={{ excerpt, drafts: [exercise] }} />
+            <RaftLab payload={{ excerpt, drafts: [{ name: exercise }] }} />
           </div>
         </Dialog>
       )}

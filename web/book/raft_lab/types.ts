@@ -120,9 +120,17 @@ export interface Excerpt {
   missions: Mission[];
 }
 
+/** A challenge whose draft the playground can run. Inside that challenge, it needs only a name. */
+export interface Challenge {
+  name: string;
+  title?: string;
+  /** The ID of its section in challenges.html. */
+  section?: string;
+}
+
 export interface RaftLabPayload {
-  /** The challenges whose drafts it can run, latest first. */
-  drafts: string[];
+  /** The last challenge comes first. */
+  drafts: Challenge[];
   excerpt: Excerpt;
   /** Where playback starts. The default is shortly before the first election. */
   time?: number;

@@ -302,7 +302,7 @@ class Exercise:
         Only for a Raft server: how to run it on real processes, in the same format as `task`. A pass shows this, and
         offers to run the server in the playground.
     reference : (str, str), optional
-        A Markdown page that the full window links to: its title, and its path from the notebook without ".md".
+        A page that the full window links to: its title, and the path of its .md or .ipynb file from the notebook.
 
     Raises
     ------
