@@ -19,6 +19,7 @@ def test_icons_menus_and_tooltips_render(name, site, page):
     assert page.get_by_role("button", name="Color mode").is_visible()
     page.get_by_role("button", name="Download this page").click()
     page.get_by_role("link", name=".ipynb").or_(page.get_by_role("link", name=".md")).wait_for()
+    assert page.locator(".btn-download-source-button").get_attribute("download") == ""
     page.keyboard.press("Escape")
     page.locator(".btn-fullscreen-button").hover()
     page.locator(".tooltip.show").wait_for()
