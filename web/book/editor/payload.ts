@@ -17,7 +17,7 @@ export interface ExercisePayload {
   task: string;
   /** The starter code comes first. */
   templates: Template[];
-  /** The title of a page to keep open, and its path without a suffix. */
+  /** The title of a page to keep open, and the path of its source file. */
   reference?: [title: string, file: string];
   /** For a listing, its printed code, and the code that defines the names which it takes from earlier cells. */
   original?: string;
