@@ -15,7 +15,8 @@ from types import ModuleType, SimpleNamespace
 import pytest
 
 from consensus_book.grading.submission import load_submission
-from consensus_lab import Message, Node, ProtocolError, System, explore, simulate, verdict
+from consensus_lab import Message, Node, Propose, ProtocolError, System, explore, simulate, verdict
+from consensus_lab.model.engine.standalone import StandaloneNode
 from tests.pyodide import run_in_pyodide
 
 TOOLS = [explore, lambda system: simulate(system).last, lambda system: verdict(system.classes[0], 2)]
@@ -146,6 +147,16 @@ REJECTED = {
 def test_impure_handler_is_rejected(error, tool):
     with pytest.raises(ProtocolError, match=error):
         tool(make_system(propose=REJECTED[error], timeout=lambda self, name: None))
+
+
+def test_standalone_node_can_choose_but_not_use_the_global_generator():
+    system = make_system(propose=lambda self, value: self.decide(self.choose([1, 2]) if value else random.random()))
+    node = StandaloneNode(system, 0)
+    node.start()
+    node.handle(Propose(0, True))
+    assert node.decisions in [(1,), (2,)]
+    with pytest.raises(ProtocolError, match="uses random numbers"):
+        node.handle(Propose(0, False))
 
 
 def test_constants_can_be_read_and_changed_between_calls():
