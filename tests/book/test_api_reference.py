@@ -118,13 +118,21 @@ def test_exports_are_documented(suffix):
     )
 
 
-@pytest.mark.parametrize("suffix", ["", ".paxos", ".raft", ".voting"])
+@pytest.mark.parametrize("suffix", ["", ".paxos", ".raft", ".replication", ".voting"])
 def test_protocols_and_their_messages_are_listed(suffix):
     page = (BOOK / "reference" / "api" / "protocols.md").read_text(encoding="utf-8")
     listed = re.findall(r"(?::: |`)(\w+)", page)
     assert set(import_module(f"consensus_lab.protocols{suffix}").__all__) <= set(listed), (
         "list each protocol and message in book/reference/api/protocols.md"
     )
+
+
+def test_each_protocol_is_exported_by_its_own_package():
+    protocols = import_module("consensus_lab.protocols")
+    for cls in map(vars(protocols).get, protocols.__all__):
+        if isinstance(cls, type) and issubclass(cls, Node):
+            package, _, _ = cls.__module__.rpartition(".")
+            assert cls.__name__ in getattr(import_module(package), "__all__", ()), f"export it from {package}"
 
 
 @pytest.mark.ci
