@@ -8,16 +8,22 @@ Pages are also read in JupyterLab and on GitHub, so they use Markdown that needs
 - ``[text](04_paxos.ipynb#edit=oldest-vote)`` opens a listing's editor at the suggested edit with that name.
 - ``[text](../docs/teaching.md)`` leads out of ``book/``, to the repository; see ``tools/repository.py``.
 
-This extension rewrites them to MyST as Sphinx reads each page.
+This extension rewrites them to MyST as Sphinx reads each page, even in a code sample. A citation shows only the entry's
+authors and year, so a link with any other words stays an ordinary link.
 """
 
 import json
 import re
 from functools import cache
+from itertools import groupby, pairwise
 from pathlib import Path
+from textwrap import indent
+from typing import NamedTuple
 
 import pybtex.plugin
+from markdown_it import MarkdownIt
 from pybtex.database import parse_file
+from pybtex.richtext import Text
 from sphinx.util import logging
 
 from tools.repository import link_to_repository
@@ -25,23 +31,34 @@ from tools.repository import link_to_repository
 BOOK = Path(__file__).resolve().parent.parent
 GLOSSARY = BOOK / "glossary.md"
 
-CITATION = r"\[[^][]+, (?:\d{4}|n\.d\.)\]\((https?://[^)]+)\)"
+CITATION = r"\[([^][]+), (?:\d{4}|n\.d\.)\]\((https?://[^)]+)\)"
 PARENTHETICAL_CITATION = re.compile(rf"\[{CITATION}(?:; {CITATION})*\]")
-TEXTUAL_CITATION = re.compile(r"\[[^][]+ \(\d{4}\)\]\((https?://[^)]+)\)")
+TEXTUAL_CITATION = re.compile(r"\[([^][]+) \(\d{4}\)\]\((https?://[^)]+)\)")
 GLOSSARY_LINK = re.compile(r"\[([^][]+)\]\([./]*glossary\.md#([^)]+)\)")
-GLOSSARY_ENTRY = re.compile(r"((?:^### .+\n)+)\n(.+\n)", re.MULTILINE)
 EDIT_LINK = re.compile(r"\[([^][]+)\]\(([\w./]+)\.ipynb(#edit=[\w-]+)\)")
-FRAGMENT = re.compile(r"(\]\([^():#]*#)([^)]+)")
+FRAGMENT = re.compile(r"(\]\([^():#\s]*#)([^)\s]+)")
 BIBLIOGRAPHY_LINK = "The entries are in [references.bib](references.bib)."
 
 logger = logging.getLogger(__name__)
 
 
+@cache
+def read_entries():
+    """Return the bibliography's entries, by key."""
+    return parse_file(BOOK / "references.bib").entries
+
+
+def is_author_list(text, key):
+    """Return whether some text has no words but the names of an entry's authors, "and" and "et al."."""
+    people = [person for role in read_entries()[key].persons.values() for person in role]
+    names = " ".join(Text.from_latex(str(person)).render_as("text") for person in people)
+    return set(re.findall(r"\w+", text)) <= {"and", "et", "al", *re.findall(r"\w+", names)}
+
+
 def read_citation_keys():
     """Return the key of each bibliography entry, by the URL that pages link to."""
-    entries = parse_file(BOOK / "references.bib").entries
     keys = {}
-    for key, entry in entries.items():
+    for key, entry in read_entries().items():
         if "url" in entry.fields or "doi" in entry.fields:  # Any other entry can be cited only in MyST.
             keys[entry.fields.get("url") or f"https://doi.org/{entry.fields['doi']}"] = key
     return keys
@@ -59,7 +76,8 @@ def read_terms():
 def convert_links(text, keys, terms, docname=None):
     """Return `text` with its citations and its links within the book in MyST syntax."""
 
-    def cite(role, urls, link):
+    def cite(role, citations, link):
+        urls = [url for _authors, url in citations]
         if unknown := [url for url in urls if url not in keys]:
             logger.error(
                 f"a citation must link to the URL or DOI of an entry in references.bib, got {unknown}; "
@@ -67,21 +85,63 @@ def convert_links(text, keys, terms, docname=None):
                 location=docname,
             )
             return link
+        if not all(is_author_list(authors, keys[url]) for authors, url in citations):
+            return link
         return f"{{cite:{role}}}`{','.join(keys[url] for url in urls)}`"
 
     text = PARENTHETICAL_CITATION.sub(lambda match: cite("p", re.findall(CITATION, match[0]), match[0]), text)
-    text = TEXTUAL_CITATION.sub(lambda match: cite("t", [match[1]], match[0]), text)
+    text = TEXTUAL_CITATION.sub(lambda match: cite("t", [match.groups()], match[0]), text)
     text = GLOSSARY_LINK.sub(lambda m: f"{{term}}`{m[1]} <{terms[m[2]]}>`" if m[2] in terms else m[0], text)
     text = EDIT_LINK.sub(r'<a href="\2.html\3">\1</a>', text)
     text = FRAGMENT.sub(lambda match: match[1] + re.sub(r"[^\w-]", "", match[2].lower()), text)
     return text.replace(BIBLIOGRAPHY_LINK, "```{bibliography}\n```")
 
 
+class Section(NamedTuple):
+    """A heading of the first three levels, and the Markdown from there to the next one."""
+
+    term: str | None  # the heading's text, if it is of the third level
+    heading: str
+    body: str
+
+
+def split_sections(text):
+    """Split a page at its headings. The first section has none, and holds whatever precedes them."""
+    lines = text.split("\n")
+    sections = []
+    term, start, end = None, 0, 0  # of the previous heading
+    for token, content in pairwise(MarkdownIt().parse(text)):
+        if token.type == "heading_open" and token.level == 0 and token.tag in ("h1", "h2", "h3"):
+            next_start, next_end = token.map
+            sections.append(Section(term, "\n".join(lines[start:end]), "\n".join(lines[end:next_start])))
+            term = content.content if token.tag == "h3" else None
+            start, end = next_start, next_end
+    sections.append(Section(term, "\n".join(lines[start:end]), "\n".join(lines[end:])))
+    return sections
+
+
+def format_glossary(entries):
+    """Return a glossary directive. A term with no definition is a synonym of the next."""
+    content = ""
+    for entry in entries:
+        content += f"{entry.term}\n"
+        if definition := entry.body.strip():
+            content += f"{indent(definition, '  ')}\n\n"
+    fence = "```"
+    while fence in content:  # A definition can have a code block.
+        fence += "`"
+    return f"{fence}{{glossary}}\n\n{content}{fence}\n"
+
+
 def convert_glossary(text):
     """Replace each run of third-level headings and their definitions with a glossary directive."""
-    matches = list(GLOSSARY_ENTRY.finditer(text))
-    entries = "\n".join(f"{match[1].replace('### ', '')}  {match[2]}" for match in matches)
-    return f"{text[: matches[0].start()]}```{{glossary}}\n{entries}```\n{text[matches[-1].end() :]}"
+    blocks = []
+    for are_entries, sections in groupby(split_sections(text), key=lambda section: section.term is not None):
+        if are_entries:
+            blocks.append(format_glossary(sections))
+        else:
+            blocks += [part for section in sections for part in (section.heading, section.body) if part]
+    return "\n".join(blocks)
 
 
 def convert_page(app, docname, source):

@@ -95,8 +95,12 @@ def test_notebook_says_what_to_run_and_shows_its_imports(path):
 @pytest.mark.parametrize(
     ("plain", "myst"),
     [
-        ("[[A, 2001](https://a); [B et al., n.d.](https://b)]", "{cite:p}`a,b`"),
-        ("[A and B (2001)](https://a) showed", "{cite:t}`a` showed"),
+        ("[[Lamport, 2001](https://a); [Fischer et al., n.d.](https://b)]", "{cite:p}`lamport2001,fischer1985`"),
+        ("[Fischer, Lynch and Paterson (1985)](https://b) showed", "{cite:t}`fischer1985` showed"),
+        ("[[see Lamport, 2001](https://a)]", "[[see Lamport, 2001](https://a)]"),
+        ("[Paxos made simple (2001)](https://a)", "[Paxos made simple (2001)](https://a)"),
+        ('[CAP](#CAP "A title")', '[CAP](#cap "A title")'),
+        ("calls[0](  # A comment.\n)", "calls[0](  # A comment.\n)"),
         ("[ties](../glossary.md#split-vote)", "{term}`ties <split vote>`"),
         ("[names](glossary.md#What-the-papers-say)", "[names](glossary.md#what-the-papers-say)"),
         ("[CAP](log.ipynb#FLP-vs.-CAP?)", "[CAP](log.ipynb#flp-vs-cap)"),
@@ -104,7 +108,8 @@ def test_notebook_says_what_to_run_and_shows_its_imports(path):
     ],
 )
 def test_plain_links_become_myst(plain, myst):
-    assert convert_links(plain, {"https://a": "a", "https://b": "b"}, {"split-vote": "split vote"}) == myst
+    keys = {"https://a": "lamport2001", "https://b": "fischer1985"}
+    assert convert_links(plain, keys, {"split-vote": "split vote"}) == myst
 
 
 def test_unknown_citation_is_an_error():
@@ -115,9 +120,15 @@ def test_unknown_citation_is_an_error():
     assert "references.bib" in message
 
 
-def test_glossary_keeps_synonyms_and_surrounding_text():
-    plain = "Before\n\n### a\n### b\n\nOne.\n\n### c\n\nTwo.\n\nAfter\n"
-    assert convert_glossary(plain) == "Before\n\n```{glossary}\na\nb\n  One.\n\nc\n  Two.\n```\n\nAfter\n"
+@pytest.mark.parametrize(("plain", "myst"), [
+    ("### a\n### b\n\nOne.\n\n### c\nTwo.", "```{glossary}\n\na\nb\n  One.\n\nc\n  Two.\n\n```\n"),
+    ("### a\n\nOne,\ntwo.\n\n- Three.\n", "```{glossary}\n\na\n  One,\n  two.\n\n  - Three.\n\n```\n"),
+    ("### a\n\n```\n### b\n```\n", "````{glossary}\n\na\n  ```\n  ### b\n  ```\n\n````\n"),
+    ("Before\n### a\n## B\nAmid\n### c", "Before\n```{glossary}\n\na\n```\n\n## B\nAmid\n```{glossary}\n\nc\n```\n"),
+    ("# No terms\n\nYet.\n", "# No terms\n\nYet.\n"),
+])  # fmt: skip
+def test_glossary_keeps_all_of_its_text(plain, myst):
+    assert convert_glossary(plain) == myst
 
 
 def test_pybtex_finds_its_plugins_through_the_cache(monkeypatch):
