@@ -110,7 +110,7 @@ def test_arrows_move_between_moments_and_play_reaches_the_end(show):
     caption(page).get_by_text(MOMENTS[1][1]).wait_for()
     expect(page.locator(".node[data-state=crashed]")).to_have_count(1)
     press(page, "Play")
-    page.get_by_role("button", name="Restart").wait_for()
+    page.get_by_role("button", name="Replay").wait_for()
     assert caption(page).inner_text() == MOMENTS[2][1]
     page.keyboard.press("ArrowLeft")
     caption(page).get_by_text(MOMENTS[1][1]).wait_for()
@@ -144,7 +144,7 @@ def test_fork_keeps_the_partition_and_the_chips(show):
     assert links.count() == 5
     assert "not checked" in page.locator(".cl-chip:visible").inner_text()
     page.keyboard.press("End")
-    expect(page.locator(".cl-next")).to_have_text("Restart")
+    expect(page.locator(".cl-next")).to_have_text("Replay")
     assert links.count() == 5  # The original run's partition heals, but no event of the fork would say so.
 
 
@@ -220,7 +220,7 @@ def test_explore_fills_the_window_and_escape_returns(show, axe, name):
     page.keyboard.press("Escape")  # closes only the inspector
     assert dialog.is_visible()
     page.keyboard.press("Escape")
-    page.get_by_role("button", name="Restart").wait_for()
+    page.get_by_role("button", name="Replay").wait_for()
     expect(page.get_by_role("button", name="Explore")).to_be_focused()
     assert page.locator(".cl-fig").bounding_box() == before
 

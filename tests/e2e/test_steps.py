@@ -109,7 +109,7 @@ def test_first_step_has_motion_that_ends_on_its_picture(show, view):
 def test_main_button_steps_through_and_restarts(show, screen):
     page = show(build_figure(still=2), reduced_motion="reduce", **screen)
     button = page.locator(".cl-next")
-    for first_label in "Step through", "Restart":
+    for first_label in "Step through", "Replay":
         for label, caption in zip([first_label, "Next", "Next", "Next"], CAPTIONS):
             press(page, label)
             expect(get_caption(page)).to_have_text(caption)
@@ -187,7 +187,7 @@ def test_buttons_stay_where_they_are_as_the_reader_steps(show, width):
     page.evaluate(WAIT_FOR_OBSERVERS)
     buttons = page.locator(".cl-transport button").all()
     boxes = [button.bounding_box() for button in buttons]
-    for label in "Step through", "Next", "Next", "Next", "Restart":
+    for label in "Step through", "Next", "Next", "Next", "Replay":
         press(page, label)
         assert [button.bounding_box() for button in buttons] == boxes
 
