@@ -6,7 +6,9 @@ A test that goes through the book's pages takes them from here, and never from t
 import tomllib
 
 from tools.cache import ROOT
+from tools.repository import read_config
 
+TITLE = read_config()["title"]
 LISTED = tomllib.loads((ROOT / "house_style.toml").read_text(encoding="utf-8"))["extend-include"]
 HOUSE_PAGES = [ROOT / name for name in LISTED if (ROOT / name).is_file()]  # One test reports those that are missing.
 HOUSE_NOTEBOOKS = sorted(path for path in HOUSE_PAGES if path.suffix == ".ipynb")

@@ -5,6 +5,7 @@ from playwright.sync_api import expect
 
 from tests.browser import load_page, slow
 from tests.e2e.figures import assert_fits, every_screen
+from tests.house_style import TITLE
 
 CHAPTERS = ["01_consensus", "02_voting", "03_flp", "04_paxos", "05_replication"]
 
@@ -17,7 +18,7 @@ def caption(page):
 def test_first_screen_has_the_name_the_vote_and_a_working_header(site, new_page, width, height):
     page = new_page(width=width, height=height, reduced_motion="reduce")
     load_page(page, f"{site}/book/00_intro.html")
-    expect(page.get_by_text("Consensus Lab", exact=True).locator("visible=true")).to_have_count(1)
+    expect(page.locator(".cl-book-name, .logo__title").locator("visible=true")).to_have_text([TITLE])
     for part in ".bd-article h1", ".cl-start ul", ".cl-narration", ".tally":
         expect(page.locator(part).first).to_be_in_viewport(ratio=1)
     assert page.evaluate("document.documentElement.scrollWidth") == width

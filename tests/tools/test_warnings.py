@@ -4,10 +4,12 @@ import json
 
 import nbformat
 import pytest
+import yaml
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
 
 from tests.tools.checkout import Checkout
 from tools.notebooks import store
+from tools.repository import read_config
 
 pytestmark = pytest.mark.ci
 
@@ -55,7 +57,8 @@ def checkout(tmp_path_factory):
     """Return a copy with a new title, a renamed chapter, two new pages, and none of the others in its contents."""
     checkout = Checkout(tmp_path_factory.mktemp("checkout"))
     book = checkout.root / "book"
-    checkout.edit("_config.yml", "title: Consensus Lab", "title: Systems 101")
+    config = read_config() | {"title": "Systems 101"}
+    (checkout.root / "_config.yml").write_text(yaml.safe_dump(config, sort_keys=False))
     (checkout.root / "_toc.yml").write_text(TOC)
     (book / "02_voting.ipynb").rename(book / "ballots.ipynb")
     store(write_notebook(book / "odd_notebook.ipynb", WRITES_TO_STDERR))
