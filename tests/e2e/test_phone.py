@@ -9,6 +9,7 @@ from consensus_lab.protocols.raft.history import with_history
 from consensus_lab.widgets import Figure
 from tests.browser import load_page, scroll_to_widget, sweep
 from tests.e2e.legibility import list_pages
+from tests.house_style import TITLE
 
 PHONE, SMALL_PHONE, LAPTOP = (
     {"width": 390, "height": 664},
@@ -37,6 +38,15 @@ def open_page(site, new_page):
 def expect_uncovered(page, *selectors):
     for selector in selectors:
         page.wait_for_function(IS_UNCOVERED, arg=selector)
+
+
+def expect_wheel_to_scroll(dialog):
+    """Scroll a dialog up and down with the wheel. A script could scroll it even if a reader can't."""
+    dialog.locator(".cl-close").first.hover()
+    dialog.page.mouse.wheel(0, -5000)
+    expect(dialog).to_have_js_property("scrollTop", 0)
+    dialog.page.mouse.wheel(0, 5000)
+    expect(dialog).not_to_have_js_property("scrollTop", 0)
 
 
 @pytest.mark.slow
@@ -68,9 +78,10 @@ def test_header_leaves_on_the_way_down_and_returns_on_the_way_up(open_page):
 @pytest.mark.parametrize("address", ["00_intro.html", "02_voting.html", "raft_playground.html"])
 def test_header_has_the_book_s_name_beside_its_buttons(open_page, address):
     page = open_page(address, {"width": 320, "height": 640})
-    name = page.locator(".bd-header-article").get_by_text("Consensus Lab")
+    name = page.locator(".bd-header-article").get_by_text(TITLE, exact=True)
     expect(name).to_be_in_viewport(ratio=1)
-    assert name.evaluate("name => name.scrollWidth <= name.clientWidth")
+    # A longer name ends in an ellipsis, but there is room for two words.
+    assert name.evaluate("name => name.clientWidth >= Math.min(name.scrollWidth, 115)")
     expect(page.locator(".article-header-buttons")).to_be_in_viewport(ratio=1)
     page.set_viewport_size(LAPTOP)
     expect(name).to_be_visible(visible=address == "00_intro.html")  # The other pages have it in the sidebar.
@@ -80,12 +91,14 @@ def test_link_shows_the_whole_figure_under_its_title_and_the_book_s_name(open_pa
     page = open_page("05_replication.html#figure=raft-survives-a-partition&step=2", SMALL_PHONE)
 
     def expect_arrival(title):
-        expect(page.locator(".cl-link-label > *")).to_have_text([title, "Consensus Lab"])
+        expect(page.locator(".cl-link-label > *")).to_have_text([title, TITLE])
         expect_uncovered(page, ".cl-link-label", f".cl-fig[aria-label='{title}']")
 
     expect_arrival("Raft survives a partition")
     page.evaluate("location.hash = 'figure=an-ordinary-election&step=2'")  # further up
     expect_arrival("An ordinary election")
+    page.locator(".cl-fig[aria-label='An ordinary election']").get_by_role("button", name="Explore").click()
+    expect_wheel_to_scroll(page.locator("dialog:modal"))
 
 
 @pytest.mark.parametrize("address", ["04_paxos.html#figure=a-promise", "01_consensus.html#figure=one-node-crashes"])
@@ -107,6 +120,8 @@ def test_suggested_edit_shows_its_verdict_picture_and_caption(open_page, name, s
     for i in range(2):
         listing.get_by_role("button", name="What if").nth(i).click()
         expect_uncovered(page, "dialog .cl-picture", "dialog .cl-narration", "dialog .cl-result h4")
+        if screen is SMALL_PHONE:
+            expect_wheel_to_scroll(page.locator("dialog:modal"))
         page.keyboard.press("Escape")
         expect(page.locator(".cl-listing-editor")).to_have_count(0)
 

@@ -278,6 +278,11 @@ def test_settings_show_the_readers_choice_while_python_is_busy(open_lab):
         page.get_by_role("button", name="More…").click()
         expect(page.get_by_label("Servers", exact=True).locator(":checked")).to_have_text("5 servers")
         expect(page.get_by_label("Rule turned off").locator(":checked")).to_have_text("Vote once per term")
+    page.keyboard.press("Escape")
+    for servers in 3, 5:
+        press(page, "More…")
+        choose(page, "Servers", f"{servers} servers")
+        expect(page.locator(".node .name")).to_have_text(list("ABCDE"[:servers]))
 
 
 def test_queued_action_on_a_server_that_has_crashed_is_refused(open_lab):

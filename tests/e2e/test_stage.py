@@ -7,6 +7,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.browser import stopped_clock
+from tests.e2e.film import record
 from tests.e2e.harness import WidgetHarness
 from tests.e2e.sharing import (
     copy_link,
@@ -71,6 +72,15 @@ def test_play_advances_stops_at_the_end_and_replays(stage):
         press(page, "Replay")
         expect(page.locator(".cl-count")).to_have_text(re.compile(r"^\d / 16"))
         expect_playing(page)
+
+
+def test_speed_menu_scales_playback(stage):
+    page = stage(sample_payload(), **ANIMATED)
+    frames = {}
+    for speed in 3, 10:
+        page.get_by_label("Speed").select_option(f"{speed}×")
+        frames[speed] = len(record(page.locator(".cl-stage").first))  # on a simulated clock
+    assert frames[3] / frames[10] == pytest.approx(10 / 3, rel=0.2)
 
 
 @pytest.mark.slow

@@ -29,6 +29,11 @@ WRONG_ANSWERS = {  # exercise -> bug -> (text in the solution, replacement, text
             "                self.coordinator = B\n",
             "never got it",
         ),
+        "B doesn't resend its own request": (
+            "                pass\n",
+            "                pass\n            case Moved() if self.id == B:\n                self.coordinator = B\n",
+            "never got it",
+        ),
         "never moves": ("self.broadcast(Moved())", "pass", "never got it"),
         "moves at once": ("(Handover):", "(Handover):\n    coordinator: int = B", "C has to answer"),
     },
