@@ -54,3 +54,4 @@ def test_address_of_the_site_has_the_front_page_s_preview(book):
     descriptions = [tag["content"] for tag in root.select("[property='og:description'], [name=description]")]
     assert descriptions == [front.select_one("article p").text] * 2
     assert [tag["http-equiv"] for tag in root.select("[http-equiv]")] == ["Content-Security-Policy", "Refresh"]
+    assert root.select("link[rel=icon]")
