@@ -1,10 +1,13 @@
 """Helpers that drive the Raft playground."""
 
+from tests.e2e.games import NEXT_FRAME
+
 A, B, C, D, E = range(5)
 
 
 def settle(page):
     page.locator('.cl-playground:not([aria-busy="true"])').wait_for()
+    page.evaluate(NEXT_FRAME)  # The missions and the slider follow the run a frame later.
 
 
 def press(page, name):

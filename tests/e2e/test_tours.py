@@ -12,6 +12,7 @@ from playwright.sync_api import expect
 
 from consensus_book import widgets
 from tests.browser import slow
+from tests.e2e.games import NEXT_FRAME
 from tests.e2e.harness import LIBRARY_KINDS
 from tests.e2e.tours import LIVE, ROOTS, TOURS, take_tour
 
@@ -74,6 +75,7 @@ def assert_silent_until_used(widget):
 
 def list_faint_texts(page):
     """Look at the pixels, because the plate that a browser draws behind text isn't in any computed style."""
+    page.evaluate(NEXT_FRAME)  # A new figure may still move the page.
     picture = Image.open(BytesIO(page.screenshot())).convert("L")
     lines = page.locator(ROOTS).evaluate_all(LIST_LINES)
     assert lines
