@@ -285,9 +285,10 @@ def test_second_save_writes_at_once_and_waits_for_the_picture(page):
     }}""")
     wait_until(page, "drawing.hasWritten")
     assert read_title(page, path) == "Autosaved"
-    page.evaluate("drawing.resume(), autosaving")
+    page.evaluate("drawing.hasWritten = false")
+    assert page.evaluate("drawing.resume(), autosaving.then(() => drawing.hasWritten)")
+    page.evaluate("saving")  # It writes again too, and the file can't be read in the meantime.
     assert any(read_pictures(page, path))
-    page.evaluate("saving")
 
 
 @pytest.mark.slow
