@@ -201,6 +201,31 @@ def scroll_to_widget(widget):
     widget.evaluate("element => (element.closest('.cell') ?? element).scrollIntoView()")
 
 
+# Resolves once every widget near the window is mounted, and nothing has moved for 20 frames.
+SETTLE = """async () => {
+    const isWaiting = widget => {
+        const { top, bottom } = widget.closest(".cell")?.getBoundingClientRect() ?? {};
+        const isDrawn = !widget.querySelector(":scope > script")
+            && (widget.dataset.widget !== "exercise" || widget.querySelector(".cm-editor"));
+        return bottom > 0 && top < innerHeight && !isDrawn;
+    };
+    for (let stillFrames = 0, previous; stillFrames < 20; ) {
+        await new Promise(requestAnimationFrame);
+        const now = `${scrollY} ${document.body.offsetHeight}`;
+        const isBusy = now !== previous || [...document.querySelectorAll("[data-widget]")].some(isWaiting);
+        stillFrames = isBusy ? 0 : stillFrames + 1;
+        previous = now;
+    }
+}"""
+
+
+def scroll_to(element, top):
+    """Scroll until an element rests at a height in the window. Mounting changes the heights around it."""
+    while abs(distance := element.bounding_box()["y"] - top) > 1:
+        element.page.evaluate("distance => scrollBy(0, distance)", distance)
+        element.page.evaluate(SETTLE)
+
+
 # A widget plays by the times of its animation frames, and never backward.
 STOP_CLOCK = """text => {
     const request = requestAnimationFrame;

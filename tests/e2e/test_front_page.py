@@ -33,6 +33,14 @@ def test_first_screen_has_the_name_the_vote_and_a_working_header(site, new_page,
     expect(page.get_by_role("heading", level=1)).to_contain_text("Raft playground")
 
 
+def test_text_follows_the_browser_s_font_size_and_fits_a_phone(site, new_page):
+    page = new_page(width=320, reduced_motion="reduce")
+    page.context.new_cdp_session(page).send("Page.setFontSizes", {"fontSizes": {"standard": 24}})
+    load_page(page, f"{site}/book/00_intro.html")
+    expect(page.locator("article section section > p").first).to_have_css("font-size", "24px")
+    assert page.evaluate("document.documentElement.scrollWidth") == 320
+
+
 def test_start_reading_is_an_early_tab_stop_and_reduced_motion_shows_the_ending(site, new_page):
     page = new_page(reduced_motion="reduce")
     load_page(page, f"{site}/book/00_intro.html")

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser import STORAGE_FULL, expect_top, load_page, slow
+from tests.browser import SETTLE, STORAGE_FULL, expect_top, load_page, scroll_to, slow
 
 LAPTOP, PHONE = {"width": 1366, "height": 768}, {"width": 390, "height": 664}
 every_screen_and_browser = pytest.mark.parametrize(
@@ -11,22 +11,6 @@ every_screen_and_browser = pytest.mark.parametrize(
     [(PHONE, False), slow(PHONE, True), slow(LAPTOP, False), slow(LAPTOP, True)],
     ids=["phone without anchoring", "phone", "laptop without anchoring", "laptop"],
 )
-# Resolves once every widget near the window is mounted, and nothing has moved for 20 frames.
-SETTLE = """async () => {
-    const isWaiting = widget => {
-        const { top, bottom } = widget.closest(".cell")?.getBoundingClientRect() ?? {};
-        const isDrawn = !widget.querySelector(":scope > script")
-            && (widget.dataset.widget !== "exercise" || widget.querySelector(".cm-editor"));
-        return bottom > 0 && top < innerHeight && !isDrawn;
-    };
-    for (let stillFrames = 0, previous; stillFrames < 20; ) {
-        await new Promise(requestAnimationFrame);
-        const now = `${scrollY} ${document.body.offsetHeight}`;
-        const isBusy = now !== previous || [...document.querySelectorAll("[data-widget]")].some(isWaiting);
-        stillFrames = isBusy ? 0 : stillFrames + 1;
-        previous = now;
-    }
-}"""
 NO_ANCHORING = """{ // Safari has no scroll anchoring.
     const sheet = new CSSStyleSheet();
     sheet.replaceSync("* { overflow-anchor: none }");
@@ -54,13 +38,6 @@ def expect_settled(element, y, tolerance=3):
 
 def expect_below_header(heading):
     expect_settled(heading, 99, tolerance=50)
-
-
-def scroll_to(element, top):
-    """Scroll until an element rests at a height in the window. Mounting changes the heights around it."""
-    while abs(distance := element.bounding_box()["y"] - top) > 1:
-        element.page.evaluate("distance => scrollBy(0, distance)", distance)
-        element.page.evaluate(SETTLE)
 
 
 @every_screen_and_browser
