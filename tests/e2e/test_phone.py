@@ -7,7 +7,7 @@ from consensus_book.chapters.replication.raft_bugs import VotesBlindly
 from consensus_book.chapters.replication.raft_scenarios import SCENARIOS
 from consensus_lab.protocols.raft.history import with_history
 from consensus_lab.widgets import Figure
-from tests.browser import load_page, scroll_to_widget, sweep
+from tests.browser import SETTLE, load_page, scroll_to_widget, sweep
 from tests.e2e.legibility import list_pages
 from tests.house_style import TITLE
 
@@ -99,6 +99,11 @@ def test_link_shows_the_whole_figure_under_its_title_and_the_book_s_name(open_pa
     expect_arrival("An ordinary election")
     page.locator(".cl-fig[aria-label='An ordinary election']").get_by_role("button", name="Explore").click()
     expect_wheel_to_scroll(page.locator("dialog:modal"))
+    page.get_by_role("tab", name="Diagram").click()
+    for node in range(2):  # The main picture has scrolled away.
+        page.locator(f"[role=tabpanel] text[data-at='{node}']").click()
+        expect(page.locator(".cl-inspector")).to_be_in_viewport(ratio=0.99)
+        page.keyboard.press("Escape")
 
 
 @pytest.mark.parametrize("address", ["04_paxos.html#figure=a-promise", "01_consensus.html#figure=one-node-crashes"])
@@ -124,6 +129,16 @@ def test_suggested_edit_shows_its_verdict_picture_and_caption(open_page, name, s
             expect_wheel_to_scroll(page.locator("dialog:modal"))
         page.keyboard.press("Escape")
         expect(page.locator(".cl-listing-editor")).to_have_count(0)
+
+    for size in {"width": screen["height"], "height": screen["width"]}, screen:  # Turn it while the editor is open.
+        listing.locator(".cl-edit").click()
+        page.locator("dialog .cm-editor").wait_for()
+        page.set_viewport_size(size)
+        page.evaluate(SETTLE)
+        page.locator(".cl-close").click()
+        expect(page.locator(".cl-listing-editor")).to_have_count(0)
+        page.evaluate(SETTLE)
+        expect(listing).to_be_in_viewport()
 
 
 @pytest.mark.slow

@@ -71,7 +71,7 @@ export class Explorer {
   /** The label of the tab that the reader has chosen, if any. */
   readonly tab = signal("");
   readonly hovered = signal<Target | null>(null);
-  readonly #selection = signal<{ target: Target; run: Run } | null>(null);
+  readonly #selection = signal<{ target: Target; run: Run; isInTab: boolean } | null>(null);
   /** A node stays selected in a fork, but a message may not exist there. */
   readonly selected = computed(() => {
     const selection = this.#selection.value;
@@ -79,6 +79,8 @@ export class Explorer {
     const isNode = selection.target.msg === undefined;
     return isNode || selection.run === this.run.value ? selection.target : null;
   });
+  /** Whether the selection was made in a tab's picture, rather than in the main one. */
+  readonly isSelectedInTab = computed(() => this.#selection.value?.isInTab ?? false);
   readonly #openingSteps: number[];
   readonly #sceneOptions: SceneOptions;
 
@@ -97,9 +99,9 @@ export class Explorer {
     this.player.seek(start.steps[start.index]);
   }
 
-  select(target: Target | null) {
+  select(target: Target | null, isInTab = false) {
     if (target?.msg !== undefined) this.player.pause();
-    this.#selection.value = target ? { target, run: this.run.value } : null;
+    this.#selection.value = target ? { target, run: this.run.value, isInTab } : null;
   }
 
   /* -- Choosing a run -- */
