@@ -77,3 +77,13 @@ def test_replies_count_only_in_their_own_slot():
     assert [message.slot for message in list_sent(script, accept)] == [1]
     script.exchange(A, B, prepare).deliver(C, A, replicated_log.Accepted)
     assert list(script.last[A].log) == [1]
+
+
+def test_multi_paxos_counts_each_slot_s_votes_separately():
+    accept = multi_paxos.Accept
+    script = start(MultiPaxos, n=5).exchange(A, [B, C], multi_paxos.Prepare).exchange(A, B, accept)
+    script.propose(B, "blue").deliver(B, A, multi_paxos.Forward)
+    script.deliver(A, C, accept, slot=2).deliver(C, A, multi_paxos.Accepted)
+    assert list_sent(script, multi_paxos.Chosen) == []  # Slot 1 has A and B, and slot 2 has A and C.
+    script.deliver(A, D, accept, slot=2).deliver(D, A, multi_paxos.Accepted)
+    assert [message.slot for message in list_sent(script, multi_paxos.Chosen)] == [2]

@@ -4,6 +4,8 @@ D. Ongaro, J. Ousterhout, "In search of an understandable consensus algorithm (e
 https://raft.github.io/raft.pdf. Each docstring quotes the sentence, shortened.
 """
 
+import pytest
+
 from consensus_book.chapters.replication.raft_script import RaftScript
 from consensus_lab import Deliver, Envelope
 from consensus_lab.protocols import Raft
@@ -414,6 +416,21 @@ def test_stale_success_is_ignored():
     }
     _, after, _ = receive_in_state(leader_state, B, AppendEntriesReply(1, True, 1))
     assert after["match_index"] == [0, 3, 0] and after["next_index"] == [1, 4, 1]
+
+
+@pytest.mark.parametrize("success", [True, False])
+def test_leader_ignores_a_reply_from_an_earlier_term(success):
+    """The reply is about a log that the leader had then, and may have lost since."""
+    leader_state = {
+        "current_term": 3,
+        "role": "leader",
+        "log": ((3, NoOp()),),
+        "next_index": [2, 2, 2],
+        "match_index": [0, 0, 0],
+    }
+    replies, after, _ = receive_in_state(leader_state, B, AppendEntriesReply(1, success, 1))
+    assert not replies
+    assert (after["commit_index"], after["match_index"], after["next_index"]) == (0, [0, 0, 0], [2, 2, 2])
 
 
 def test_rejection_decrements_next_index():
