@@ -1,5 +1,8 @@
 """A page can have pictures, frames and formulas, and the build names whatever won't work."""
 
+from types import SimpleNamespace
+
+import book_policy
 import nbformat
 import pytest
 from book_policy import BlockedContent
@@ -76,7 +79,34 @@ def test_malformed_hosts_are_refused(tmp_path, hosts):
         ('<img src="//b.example/x.png"><video poster="https://b.example/p"><source src="https://b.example/v">', 3),
         ('<script src="https://a.allowed.example/x.js"></script><link href="https://b.example/x.css">', 2),
         ('<button onclick="go()"><object data="a.pdf"><iframe src="data:text/html,">', 3),
+        ("<script>const urls = ['https://b.example/x.js']; document.createElement('script')</script>", 1),
+        ('<script type="application/javascript">createElement("script").src = "https://b.example"</script>', 1),
+        ('<script>createElement("script").src = "own.js"</script><script>a.href = "https://b.example"</script>', 0),
     ],
 )
 def test_blocked_content_is_found(html, count):
     assert len(BlockedContent(html, ["*.allowed.example"]).problems) == count
+
+
+@pytest.mark.parametrize(
+    ("theme", "settings", "problem"),
+    [
+        ({"analytics": {"google_analytics_id": "G-1"}}, {}, "html.analytics"),
+        ({"analytics": {"plausible_analytics_domain": "book.example"}}, {}, "html.analytics"),
+        ({}, {"comments_config": {"hypothesis": True}}, "html.comments"),
+        ({}, {"comments_config": {"utterances": {"repo": "alice/fork"}}}, "html.comments"),
+        ({"launch_buttons": {"thebe": True}}, {}, "launch_buttons.thebe"),
+        ({"announcement": "https://b.example/news.html"}, {}, "html.announcement"),
+        ({"announcement": '<img src="https://b.example/new.png">'}, {}, "add b.example to embed_hosts"),
+        ({"extra_footer": '<img src="https://b.example/by.png">'}, {}, "add b.example to embed_hosts"),
+        ({}, {"html_js_files": [("https://b.example/x.js", {})]}, "https://b.example/x.js"),
+        ({}, {"html_css_files": [("https://b.example/x.css", {})]}, "https://b.example/x.css"),
+        ({"extra_footer": '<img src="https://b.example/by.png">'}, {"embed_hosts": ["b.example"]}, None),
+    ],
+)
+def test_blocked_setting_is_named(theme, settings, problem, monkeypatch):
+    warnings = []
+    monkeypatch.setattr(book_policy.logger, "warning", warnings.append)
+    defaults = {"embed_hosts": [], "html_js_files": [], "html_css_files": []}
+    book_policy.report_blocked_settings(None, SimpleNamespace(html_theme_options=theme, **defaults | settings))
+    assert [problem in text for text in warnings] == ([True] if problem else [])

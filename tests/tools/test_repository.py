@@ -1,7 +1,9 @@
 """The book's public URLs follow the repository that builds it."""
 
 import subprocess
+from types import SimpleNamespace
 
+import book_repository
 import nbformat
 import pytest
 
@@ -56,6 +58,33 @@ def test_only_links_out_of_the_book_lead_to_the_repository(remote, link, clone, 
     page = tmp_path / "book" / "how_to" / "page.ipynb"
     markdown = "[FLP](../03_flp.ipynb) and [notes](../../docs/teaching.md)"
     assert repository.link_to_repository(markdown, page) == f"[FLP](../03_flp.ipynb) and {link}"
+
+
+@pytest.mark.parametrize(
+    ("book_url", "baseurl", "site"),
+    [
+        ("", "", "https://alice.github.io/fork/"),
+        ("", "https://course.example/book", "https://course.example/book/"),
+        ("https://book.example", "https://course.example/book", "https://book.example/"),
+    ],
+)
+def test_site_is_where_the_author_says(book_url, baseurl, site, monkeypatch):
+    monkeypatch.setenv("BOOK_URL", book_url)
+    config = SimpleNamespace(book_repository=FORK, html_baseurl=baseurl)
+    book_repository.configure_site(None, config)
+    assert config.html_baseurl == config.ogp_site_url == site
+
+
+@pytest.mark.parametrize("name", ["colab_url", "deepnote_url", "jupyterhub_url"])
+@pytest.mark.parametrize("address", [FORK, ""])
+def test_launch_button_needs_a_repository(name, address, monkeypatch):
+    warnings = []
+    monkeypatch.setattr(book_repository.logger, "warning", warnings.append)
+    buttons = {name: "https://service.example"}
+    config = SimpleNamespace(book_repository=address, html_theme_options={"launch_buttons": buttons})
+    book_repository.configure_buttons(None, config)
+    assert (name in buttons) == bool(address)
+    assert [name in text and "set repository.url" in text for text in warnings] == ([] if address else [True])
 
 
 def build_with_buttons(folder):
