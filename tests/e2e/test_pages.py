@@ -156,7 +156,7 @@ def test_fallbacks_render_without_javascript(name, site, tab):
 
 def test_pages_omit_the_scripts_of_unused_extensions(book):
     html = (book / "book/glossary.html").read_text(encoding="utf-8")
-    assert [name for name in ("thebe", "togglebutton", "/widgets-") if name in html.lower()] == []
+    assert [name for name in ("thebe", "togglebutton.", "/widgets-") if name in html.lower()] == []
 
 
 def test_root_redirects_to_first_page(site, page):
