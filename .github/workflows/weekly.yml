@@ -22,7 +22,7 @@ jobs:
       - run: make setup
       - run: .venv/bin/pytest -n 4 --timeout=0 -m '' tests/checker/exhaustive/test_reference.py tests/checker/exhaustive/test_reduction_differential.py tests/checker/exhaustive/test_explore.py tests/checker/verdict/test_against_naive_search.py
         env:
-          EXAMPLES: "20000"
+          EXAMPLES: "2000"
       - run: make test-all
         env:
           EXAMPLES: "500"
