@@ -162,7 +162,7 @@ def main():
 
         if args.before:
             books = {" (before)": serve(args.before), "": serve(args.pages)}
-            pages = {"consensus (before)": None}  # The baseline comes first.
+            pages = {"01_consensus (before)": None}  # The baseline comes first.
         else:
             folder = args.yardstick or write_baseline(Path(stack.enter_context(tempfile.TemporaryDirectory())))
             books = {"": serve(args.pages)}
