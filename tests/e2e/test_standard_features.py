@@ -99,6 +99,7 @@ def checkout(tmp_path_factory):
         new_markdown_cell(MARKDOWN + TABS * 2),
         new_code_cell(r'print("\x1b[31mlost\x1b[0m")', metadata={"tags": ["margin"]}),
         new_code_cell(f"from IPython.display import HTML\nHTML({TABLE!r})", metadata={"tags": ["full-width"]}),
+        new_code_cell(f"from consensus_lab.viz import Picture\nPicture({SVG.format(DARK_COLORS)!r}, 'own')"),
         new_code_cell(FIGURE),  # A page with a widget delays the theme's scripts.
     ]
     nbformat.write(new_notebook(cells=cells), checkout.root / "notes/week1.ipynb")
@@ -117,7 +118,7 @@ def page(checkout, chromium):
         yield page
 
 
-@pytest.mark.parametrize("selector", ["img[alt=black]", "img[alt=themed]", "#best"])
+@pytest.mark.parametrize("selector", ["img[alt=black]", "img[alt=themed]", "img[alt=own]", "#best"])
 def test_content_has_contrast_in_dark_mode(page, selector):
     picture = Image.open(BytesIO(page.locator(selector).screenshot())).convert("L")
     darkest, lightest = picture.crop((6, 6, picture.width - 6, picture.height - 6)).getextrema()
