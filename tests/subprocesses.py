@@ -15,6 +15,6 @@ def run_nbval(path):
 
 def run_pytest(folder):
     """Run the tests in a folder without any plugins, and return the output."""
-    environment = os.environ | {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
+    environment = os.environ | {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", "PYTEST_ADDOPTS": ""}
     command = [sys.executable, "-m", "pytest"]
     return subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True).stdout
