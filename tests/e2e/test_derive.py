@@ -128,6 +128,8 @@ def test_whole_game_fits_the_window_and_needs_no_python(site, new_page, width, h
         if name == "Now break Raft":
             expect(page.locator(".cl-brief")).to_contain_text("Make a second server run")
         page.go_back()
+        # `go_back` returns early if Sphinx calls `replaceState` meanwhile. The test must not end while it navigates.
+        page.wait_for_url("**/derive_paxos.html")
 
 
 @pytest.mark.slow
