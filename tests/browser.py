@@ -100,20 +100,25 @@ class ExposedLiteHandler(Handler):
 
 
 @pytest.fixture(scope="session")
-def chromium():
+def launch_chromium():
+    """Yield a function that starts a browser, with any flags that it needs besides `CHROMIUM_FLAGS`."""
     # Shared memory is faster than temporary files, but a container may have only 64 MB of it.
     has_shared_memory = SHARED_MEMORY.exists() and shutil.disk_usage(SHARED_MEMORY).free > 2**31
     with sync_playwright() as playwright:
         executable = find_chromium(playwright)
         if executable is None:
             skip_or_fail(NO_BROWSER)
-        browser = playwright.chromium.launch(
+        yield lambda *flags: playwright.chromium.launch(
             executable_path=executable,
-            args=CHROMIUM_FLAGS,
+            args=CHROMIUM_FLAGS + flags,
             ignore_default_args=["--disable-dev-shm-usage"] if has_shared_memory else [],
         )
+
+
+@pytest.fixture(scope="session")
+def chromium(launch_chromium):
+    with launch_chromium() as browser:
         yield browser
-        browser.close()
 
 
 TIMEOUT_MS = int(os.environ.get("BROWSER_TIMEOUT_MS", 360_000))  # Generous, because only failures wait this long.

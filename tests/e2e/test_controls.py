@@ -43,6 +43,17 @@ LIST_PROBLEMS = """async ([place, y]) => {
 }"""
 
 
+@pytest.fixture(scope="module")
+def chromium(launch_chromium):
+    """Yield a browser that doesn't paint in the background.
+
+    Chromium 159 can stop drawing frames for good if a frame needs a tile that a background task is still painting.
+    That is rare, but these tests resize the window often enough to meet it.
+    """
+    with launch_chromium("--disable-best-effort-tasks") as browser:
+        yield browser
+
+
 def press(button):
     """Click where a button is. Playwright's own click would scroll to it, or wait for it to be uncovered."""
     box = button.bounding_box()
