@@ -6,7 +6,7 @@
  * "Restore my code" brings back. drafts.ts builds the editor's operations on this.
  */
 
-import { signal } from "@preact/signals";
+import { batch, signal } from "@preact/signals";
 import { useLayoutEffect } from "preact/hooks";
 import { createStore } from "#lab/shared/store.ts";
 import { useEvent } from "#lab/ui/hooks.ts";
@@ -22,7 +22,7 @@ const MAX_BACKUPS = 50;
 
 export type TemplateId = Pick<Template, "name">;
 
-interface Saved {
+export interface Saved {
   /** Null if the reader hasn't changed the code. */
   text: string | null;
   /** The playground's custom property. */
@@ -54,6 +54,8 @@ export function backUp(saved: Saved, other: Saved): Saved {
   return { ...saved, backups };
 }
 
+export const announceSave = () => dispatchEvent(new Event(SAVE_EVENT));
+
 /** One storage key, which other tabs may write too. */
 function createSlot(key: string) {
   const store = createStore("localStorage", key, sanitize);
@@ -80,7 +82,7 @@ function createSlot(key: string) {
     // isn't enough: it may be off the screen, or the editor may be showing another template.
     if (isSaved.peek()) removeEventListener("beforeunload", confirmLeaving);
     else addEventListener("beforeunload", confirmLeaving);
-    dispatchEvent(new Event(SAVE_EVENT));
+    announceSave();
   }
   /** Adopt another tab's changes. */
   function sync() {
@@ -107,7 +109,15 @@ export function openSlot(name: string, template: TemplateId) {
   return slots.get(key)!;
 }
 
-const syncDrafts = () => slots.forEach((slot) => slot.sync());
+/** Counts the times that another tab or widget may have changed a draft or a notebook's answer. */
+export const syncCount = signal(0);
+
+function syncDrafts() {
+  batch(() => {
+    slots.forEach((slot) => slot.sync());
+    syncCount.value++;
+  });
+}
 
 /** Keep the drafts up to date with other tabs and widgets. */
 export function useDraftSync() {

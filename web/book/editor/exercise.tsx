@@ -13,6 +13,7 @@ import { Text } from "#lab/ui/text.tsx";
 import { useDraftSync } from "./draft_storage.ts";
 import { SystemForm, TemplateForm } from "./form.tsx";
 import { createModel } from "./model.ts";
+import { canStoreIn } from "./notebook_slot.ts";
 import { type RunOffer, RunOfferContext } from "./pass.tsx";
 import type { ExercisePayload } from "./payload.ts";
 import { Disclosure, Prose } from "./prose.tsx";
@@ -29,9 +30,9 @@ export interface ExerciseEditorProps {
 
 export function ExerciseEditor({ payload, start, runOffer }: ExerciseEditorProps) {
   const { title, templates, budgets, solution } = payload;
-  const { isNotebook, preload } = useServices();
+  const { isNotebook, notebook, preload } = useServices();
   const tasks = useTasks();
-  const model = useMemo(() => createModel(payload, tasks, start), []);
+  const model = useMemo(() => createModel(payload, tasks, start, notebook), []);
   useDraftSync();
   useEffect(() => {
     const isPlayground = !!budgets;
@@ -45,7 +46,7 @@ export function ExerciseEditor({ payload, start, runOffer }: ExerciseEditorProps
       <RunOfferContext.Provider value={runOffer}>
         {hasTemplateMenu ? <Workspace model={model} /> : <ExpandableWorkspace model={model} />}
       </RunOfferContext.Provider>
-      {isNotebook && payload.class_name && <CellAdvice {...payload} />}
+      {isNotebook && !canStoreIn(notebook) && payload.class_name && <CellAdvice {...payload} />}
       {solution && (
         <Disclosure label="Solution" class="cl-solution">
           <div class="cl-prose">
@@ -57,7 +58,7 @@ export function ExerciseEditor({ payload, start, runOffer }: ExerciseEditorProps
   );
 }
 
-/** In a notebook, how to keep an answer in a cell. */
+/** In a notebook that can't keep the editor's code, how to keep an answer in a cell. */
 const CellAdvice = ({ name, class_name }: ExercisePayload) => (
   <div class="cl-prose cl-advice">
     <p>

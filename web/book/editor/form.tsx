@@ -26,7 +26,9 @@ export function TemplateForm({ model }: ModelProps) {
         <Select
           ref={menu}
           choices={templates}
-          format={(option) => `${option.title}${isEdited(name, option) ? " (edited)" : ""}`}
+          format={(option) =>
+            `${option.title}${isEdited(name, option, model.notebook) ? " (edited)" : ""}`
+          }
           value={template}
           onChange={model.choose}
         />

@@ -13,9 +13,9 @@ import { createRef } from "preact";
 import type { Run } from "#lab/scene/run.ts";
 import { createStore } from "#lab/shared/store.ts";
 import type { Handle } from "#lab/ui/mount.tsx";
-import type { Request } from "#lab/ui/services.ts";
+import type { Notebook, Request } from "#lab/ui/services.ts";
 import type { Ask, Tasks } from "#lab/ui/tasks.ts";
-import { openDraft } from "./drafts.ts";
+import { isAnswered, openDraft } from "./drafts.ts";
 import type {
   CheckReply,
   CheckResult,
@@ -75,13 +75,21 @@ async function askStepwise(ask: Ask, request: Request, label: string): Promise<C
   return askStepwise(ask, { ...request, resume: true }, reply.progress);
 }
 
-/** Create the model. It opens at the template named `start`, or else at the reader's last choice. */
-export function createModel(payload: ExercisePayload, tasks: Tasks, start?: string) {
+/**
+ * Create the model. It opens at the template named `start`, or else at the reader's last choice. If
+ * the notebook has answers for other templates only, it opens at the first of those.
+ */
+export function createModel(
+  payload: ExercisePayload,
+  tasks: Tasks,
+  start?: string,
+  notebook?: Notebook,
+) {
   const { name, templates, follows, original, budgets } = payload;
   const lastChoice = createStore("localStorage", `template ${name}`, (stored) => stored);
   const isExercise = !!payload.class_name; // Elsewhere, a pass completes no task.
   const template = signal(templates[0]);
-  const draft = computed(() => openDraft(name, template.value, follows));
+  const draft = computed(() => openDraft(name, template.value, follows, notebook));
   const defaultSystem = Object.fromEntries(
     (budgets ?? []).map((setting) => [setting.name, setting.default]),
   );
@@ -103,7 +111,9 @@ export function createModel(payload: ExercisePayload, tasks: Tasks, start?: stri
     system.value = { ...defaultSystem, ...chosen.system };
   }
   const firstName = start ?? lastChoice.read().name;
-  open(templates.find(({ name }) => name === firstName) ?? templates[0]);
+  const answered = templates.filter((other) => isAnswered(name, other, notebook));
+  const candidates = answered.length ? answered : templates;
+  open(candidates.find(({ name }) => name === firstName) ?? candidates[0]);
 
   function createRequest(mode: Mode) {
     const request = {
@@ -123,6 +133,7 @@ export function createModel(payload: ExercisePayload, tasks: Tasks, start?: stri
   return {
     payload,
     tasks,
+    notebook,
     template,
     draft,
     system,
@@ -146,6 +157,7 @@ export function createModel(payload: ExercisePayload, tasks: Tasks, start?: stri
     },
     /** Check the draft as it is now. A request that differs from the pending ones waits its turn. */
     check(mode: Mode = "check") {
+      draft.value.storeInNotebook();
       const request = createRequest(mode);
       const subject = { code: request.code, settings: settings.value };
       // The request is its own task key, so pressing Check again for the same code does nothing.

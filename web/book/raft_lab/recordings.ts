@@ -5,7 +5,7 @@
  * spec, from which Python can carry on.
  */
 
-import { unpack } from "#lab/shared/unpack.ts";
+import { unpack } from "#lab/shared/compression.ts";
 import type { Action, Excerpt, RaftLabPayload, Spec } from "./types.ts";
 
 // Those of a spec and its parts. Listing them gives their JSON one order.

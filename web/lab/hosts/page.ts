@@ -10,7 +10,7 @@
 
 import { getErrorMessage, isRetryable } from "../shared/values.ts";
 import { loadFonts } from "../shared/text.ts";
-import { unpack } from "../shared/unpack.ts";
+import { unpack } from "../shared/compression.ts";
 import type { SendRequest, Services } from "../ui/services.ts";
 import type { Address, Mount, Mounted, MountOptions } from "../ui/mount.tsx";
 import { mountLazily, waitForFrame, waitForPaint } from "./lazy_mount.ts";

@@ -1,7 +1,7 @@
 /* The inspector: the fields of a node or a message, and what the reader can do to it. */
 
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { getMoveKey } from "../player/branches.ts";
 import { chipsText } from "../scene/chips.ts";
 import { isInFlight, remainingBudget, type Run } from "../scene/run.ts";
@@ -9,7 +9,7 @@ import type { Chip, EventRequest, NodeState } from "../scene/types.ts";
 import { classes } from "../shared/values.ts";
 import { Chips } from "../ui/chips.tsx";
 import { Button } from "../ui/controls.tsx";
-import { useKeptFocus } from "../ui/hooks.ts";
+import { NO_SCROLL, useKeptFocus } from "../ui/hooks.ts";
 import { NodeIcon, Swatch } from "../ui/icons.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Popup } from "../ui/popup.tsx";
@@ -220,6 +220,11 @@ function Actions({ run, k, target, tasks, actions, onMove }: Props & { actions: 
 
 function ProposalForm({ run, onPropose }: { run: Run; onPropose(value: string): void }) {
   const suggestions = run.proposals ?? run.values.map(([value]) => value);
+  const input = useRef<HTMLInputElement>(null);
+  useLayoutEffect(() => {
+    // On a phone, the keyboard would cover the suggestions.
+    if (!matchMedia("(pointer: coarse)").matches) input.current?.focus(NO_SCROLL);
+  }, []);
   function submit(event: Event & { currentTarget: HTMLFormElement }) {
     event.preventDefault();
     const text = event.currentTarget.proposal.value.trim();
@@ -236,6 +241,7 @@ function ProposalForm({ run, onPropose }: { run: Run; onPropose(value: string): 
       {!run.run.commands && (
         <>
           <input
+            ref={input}
             name="proposal"
             required
             maxlength={60}

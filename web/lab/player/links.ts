@@ -11,6 +11,7 @@
  */
 
 import type { RunJson, Scene } from "../scene/types.ts";
+import { pack } from "../shared/compression.ts";
 import { isRecord } from "../shared/store.ts";
 import { clamp, getErrorMessage } from "../shared/values.ts";
 import type { Tasks } from "../ui/tasks.ts";
@@ -70,9 +71,7 @@ const pipe = (bytes: BlobPart, stream: CompressionStream | DecompressionStream) 
 
 /** Encode a run as text for a link. */
 export async function encode(run: RunJson) {
-  const response = new Response(pipe(JSON.stringify(run), new CompressionStream("deflate")));
-  const bytes = new Uint8Array(await response.arrayBuffer());
-  const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+  const base64 = await pack(run);
   const text = VERSION + base64.replace(/=+$/, "").replaceAll("+", "-").replaceAll("/", "_");
   if (text.length > MAX_LINK_LENGTH)
     throw new Error("This run is too long for a link. In a notebook, save it with to_html.");

@@ -80,6 +80,11 @@ export class Session {
     return 1 + Math.max(0, ...this.seeds.value.flat().map(({ seed }) => seed ?? 0));
   }
 
+  /** Return an entry that has only the current run, as its original. */
+  isolateRun(): Entry {
+    return { ...this.entry, seeds: [[{ ...this.#scene.value, fork: undefined }]] };
+  }
+
   open(location: Location) {
     batch(() => {
       this.location.value = location;

@@ -2,7 +2,8 @@
 
 import { useImperativeHandle, useLayoutEffect, useMemo } from "preact/hooks";
 import { createSessions, type StagePayload } from "../player/session.ts";
-import type { WidgetProps } from "../ui/mount.tsx";
+import { chooseMoments, formatTranscript } from "../player/stops.ts";
+import type { ChangedRun, WidgetProps } from "../ui/mount.tsx";
 import { useTasks } from "../ui/tasks.ts";
 import { Explore } from "./explore.tsx";
 import { Explorer } from "./explorer.ts";
@@ -12,7 +13,7 @@ interface Payload extends StagePayload {
   skips_start?: boolean;
 }
 
-export function Stage({ payload, address, handle, onStep }: WidgetProps<Payload>) {
+export function Stage({ payload, address, handle, onStep, onRun }: WidgetProps<Payload>) {
   const tasks = useTasks();
   const explorer = useMemo(() => {
     const { entry: index = 0, step = 0 } = payload.open ?? {};
@@ -36,5 +37,24 @@ export function Stage({ payload, address, handle, onStep }: WidgetProps<Payload>
   useLayoutEffect(() => {
     onStep?.(k, run);
   }, [k, run]);
+  useLayoutEffect(() => {
+    onRun?.(describeChangedRun(explorer, payload));
+  }, [run]);
   return <Explore explorer={explorer} address={address} />;
+}
+
+/** Return a stage of the run on screen that opens at its end, or null if that is the first run. */
+function describeChangedRun(explorer: Explorer, payload: Payload): ChangedRun | null {
+  const session = explorer.session.value;
+  if (explorer.index.value === 0 && session.isOriginal.value) return null;
+  const run = explorer.run.value;
+  const { title, about } = session.entry;
+  return {
+    kind: "stage",
+    payload: { ...payload, entries: [session.isolateRun()], open: { step: run.stepCount } },
+    title,
+    about,
+    captions: chooseMoments(run).map(({ text }) => text!),
+    transcript: formatTranscript(title, run),
+  };
 }

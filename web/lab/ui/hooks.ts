@@ -1,7 +1,7 @@
 /* Preact hooks that any widget may use, for sizes, events and the keyboard focus. */
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { unpack } from "../shared/unpack.ts";
+import { unpack } from "../shared/compression.ts";
 
 export type ElementRef = { readonly current: HTMLElement | null };
 

@@ -27,14 +27,29 @@ export interface Handle {
   /** Return false to have the host say that the link's target is gone. */
   openLink(query: URLSearchParams): void | false;
 }
+/** What a notebook saves for a figure or a stage that no longer shows the run that it opened with. */
+export interface ChangedRun {
+  /** The widget that opens at the end of this run, and its payload. */
+  kind: string;
+  payload: object;
+  title: string;
+  about?: string;
+  /** In an experiment, the sentence that says how the run ends. */
+  outcome?: string;
+  /** The numbered steps. */
+  captions: string[];
+  transcript: string;
+}
 export interface WidgetProps<Payload, Controls = Handle> {
   payload: Payload;
   address?: Address;
   handle?: Ref<Controls>;
   /** Called when another step or run is shown. */
   onStep?(k: number, run: Run): void;
+  /** Called when another run is shown, with null for the original. */
+  onRun?(changed: ChangedRun | null): void;
 }
-export type MountOptions = Services & Pick<WidgetProps<unknown>, "address" | "onStep">;
+export type MountOptions = Services & Pick<WidgetProps<unknown>, "address" | "onStep" | "onRun">;
 export type Mount = ReturnType<typeof createMount>;
 export type Mounted = ReturnType<Mount>;
 
@@ -50,7 +65,7 @@ function Boundary(props: { onError(error: unknown): void; children: ComponentChi
 export const createMount =
   (widgets: Record<string, ComponentType<any>>) =>
   (element: HTMLElement, kind: string, payload: unknown, options: MountOptions) => {
-    const { address, onStep, ...services } = options;
+    const { address, onStep, onRun, ...services } = options;
     const Widget = widgets[kind];
     const fallback = [...element.childNodes];
     const handle = createRef<Handle>();
@@ -81,7 +96,13 @@ export const createMount =
       <ServicesContext.Provider value={services}>
         <UsedContext.Provider value={isUsed}>
           <Boundary onError={fail}>
-            <Widget payload={payload} address={address} handle={handle} onStep={onStep} />
+            <Widget
+              payload={payload}
+              address={address}
+              handle={handle}
+              onStep={onStep}
+              onRun={onRun}
+            />
           </Boundary>
         </UsedContext.Provider>
       </ServicesContext.Provider>,

@@ -1,5 +1,6 @@
 /* The line in which a widget says what it is asking Python, or why that failed. See tasks.ts. */
 
+import { classes } from "../shared/values.ts";
 import { Button } from "./controls.tsx";
 import { useKeptFocus } from "./hooks.ts";
 import { LiveRegion } from "./live_region.tsx";
@@ -38,7 +39,12 @@ export function Notice({
   const ref = useKeptFocus();
   const status = tasks.status.value;
   return (
-    <LiveRegion ref={ref} class="cl-note" role="status" isMuted={isMuted}>
+    <LiveRegion
+      ref={ref}
+      class={classes("cl-note", status?.isDelayed && "delayed")}
+      role="status"
+      isMuted={isMuted}
+    >
       {status?.isBusy && <ProgressBar fraction={status.fraction} />}
       {status && <Text>{status.text}</Text>}
       {status?.isBusy && canCancel && <Button text="Cancel" onClick={() => tasks.cancel()} />}

@@ -15,6 +15,8 @@ export interface RequestOptions {
    * `fraction` is how much of it is done, from 0 to 1, if that is known.
    */
   progress?: (text: string | null, fraction?: number) => void;
+  /** Receives a whole message that says why the reply is overdue, and null if that ends. */
+  onDelay?: (text: string | null) => void;
   /** The code of the protocols that the request names. */
   source?: string;
 }
@@ -23,6 +25,17 @@ export interface RequestOptions {
  * (see `createRetryableError`), the reader is offered another try.
  */
 export type SendRequest = (message: Request, options?: RequestOptions) => Promise<any>;
+
+/** The notebook that a widget is in. All of its widgets get the same object. */
+export interface Notebook {
+  getPath(): string;
+  getMetadata(key: string): unknown;
+  /** Set a key of the notebook's metadata, which marks the notebook as changed. */
+  setMetadata(key: string, value: unknown): void;
+  onMetadataChange(listener: (key: string) => void): void;
+  /** Call a function with the metadata that was written, each time that the notebook is saved. */
+  onWrite(listener: (metadata: Record<string, unknown>) => void): void;
+}
 
 export interface Services {
   /** Null if Python is unavailable. */
@@ -38,6 +51,8 @@ export interface Services {
   /** Whether figures make an entrance when they come into view. In a notebook, they don't. */
   canAutoplay?: boolean;
   isNotebook?: boolean;
+  /** Missing outside a notebook, and in a front end that gives no access to it, such as VS Code. */
+  notebook?: Notebook;
   /** Return a function that opens the editor for one of these classes, if the page has one. */
   findEditor?(classes: string[]): (() => unknown) | undefined;
 }

@@ -25,6 +25,8 @@ export interface Status {
   isBusy?: boolean;
   /** How much of the wait is over, from 0 to 1, if that is known. */
   fraction?: number;
+  /** Whether the text says why a reply is overdue. */
+  isDelayed?: boolean;
   isError?: boolean;
   retry?: () => void;
 }
@@ -103,8 +105,12 @@ export class Tasks {
       const text = activity ? `${activity} to ${purpose}` : ownText;
       if (!signal.aborted) this.status.value = { text, isBusy: true, fraction };
     };
+    const onDelay = (text: string | null) => {
+      if (!text) progress(null);
+      else if (!signal.aborted) this.status.value = { text, isBusy: true, isDelayed: true };
+    };
     progress(null);
-    const response = this.#request(message, { signal, progress });
+    const response = this.#request(message, { signal, progress, onDelay });
     // Stop waiting as soon as the task is canceled, even if the host goes on with the request.
     const cancellation = new Promise((_, reject) => {
       signal.onabort = reject;

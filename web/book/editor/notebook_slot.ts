@@ -1,0 +1,66 @@
+/*
+ * A slot in a notebook: the notebook's answer, laid over the browser's draft (draft_storage.ts).
+ *
+ * It shows a recovered edit, or else the notebook's answer, or else the browser's draft. The
+ * versions that it doesn't show are backups. An edit goes to both the notebook and the browser.
+ */
+
+import { batch, computed } from "@preact/signals";
+import type { Notebook } from "#lab/ui/services.ts";
+import {
+  announceSave,
+  backUp,
+  openSlot,
+  type Saved,
+  syncCount,
+  type TemplateId,
+} from "./draft_storage.ts";
+import { openAnswers } from "./notebook_answers.ts";
+
+/** Where the code on screen is from. "both" is the notebook's, while the browser's draft differs. */
+export type Origin = "notebook" | "both" | "recovered" | "browser";
+
+/** Return whether an editor can keep its code in a notebook. */
+export const canStoreIn = (notebook?: Notebook): notebook is Notebook =>
+  !!notebook && !openAnswers(notebook, announceSave).isLocked();
+
+export function openNotebookSlot(notebook: Notebook, name: string, template: TemplateId) {
+  const answers = openAnswers(notebook, announceSave);
+  const browser = openSlot(name, template);
+  const answerName = `${name} ${template.name}`.trim();
+  const versions = computed(() => {
+    void syncCount.value; // The answers aren't signals, since other widgets change them too.
+    return { stored: answers.getStored(answerName), recovered: answers.getRecovered(answerName) };
+  });
+  const current = computed((): Saved => {
+    const { stored, recovered } = versions.value;
+    const draft = browser.current.value;
+    const answer = recovered ?? stored;
+    if (!answer) return draft;
+    let shown = { ...draft, text: answer.code ?? null, property: answer.property ?? "" };
+    for (const text of [draft.text, stored?.code ?? null])
+      if (text !== shown.text) shown = backUp(shown, { ...shown, text });
+    return shown;
+  });
+  const origin = computed((): Origin => {
+    const { stored, recovered } = versions.value;
+    if (recovered) return "recovered";
+    if (!stored) return "browser";
+    const { text } = browser.current.value;
+    return text === null || text === stored.code ? "notebook" : "both";
+  });
+
+  /** Put some code in the notebook, with the property that is on screen. */
+  function store(code: string | null, property = current.peek().property) {
+    answers.store(answerName, { code: code ?? undefined, property });
+  }
+  function save(changes: Partial<Saved>) {
+    const { text, property } = { ...current.peek(), ...changes };
+    batch(() => {
+      browser.save(changes);
+      if ("text" in changes || "property" in changes) store(text, property);
+    });
+  }
+  // The notebook has the code, even if the browser can't save it.
+  return { key: browser.key, current, isSaved: computed(() => true), save, origin, store };
+}
