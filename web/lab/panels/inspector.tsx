@@ -230,6 +230,12 @@ function ProposalForm({ run, onPropose }: { run: Run; onPropose(value: string): 
     const text = event.currentTarget.proposal.value.trim();
     if (text) onPropose(text);
   }
+  /** JupyterLab cancels the input event by which Enter would submit the form. */
+  function submitOnEnter(event: KeyboardEvent) {
+    if (event.key !== "Enter" || event.shiftKey || event.isComposing) return;
+    event.preventDefault();
+    input.current!.form!.requestSubmit();
+  }
   return (
     <form class="cl-acts" onSubmit={submit}>
       {suggestions.map((value) => (
@@ -248,6 +254,7 @@ function ProposalForm({ run, onPropose }: { run: Run; onPropose(value: string): 
             placeholder="another value"
             aria-label="Another value"
             autocomplete="off"
+            onKeyDown={submitOnEnter}
           />
           <button>
             <Text>Propose</Text>
