@@ -15,8 +15,9 @@ import nbformat
 import pytest
 
 from consensus_book.exercises import CATALOG
-from tests.browser import page_factory
-from tests.jupyterlab.chapter import run_session
+from tests.browser import page_factory, slow
+from tests.jupyterlab.chapter import open_chapter, run_session
+from tools.lite import compute_edition
 from tools.notebooks import METADATA
 
 ROOT = Path(__file__).resolve().parent.parent.parent
@@ -152,3 +153,16 @@ def book_runs(site, chromium):
         page = new_page(reduced_motion="reduce")
         page.goto(f"{site}/book/00_intro.html")
         return run_session(page)
+
+
+@pytest.fixture(scope="module", params=["JupyterLab", slow("JupyterLite")])
+def jupyter(request, chromium):
+    """Yield a page that has JupyterLab or JupyterLite open."""
+    if request.param == "JupyterLab":
+        url = request.getfixturevalue("lab")("stage.ipynb")
+    else:
+        url = f"{request.getfixturevalue('site')}/lite/lab/index.html?path=book/00_intro-{compute_edition()}.ipynb"
+    with page_factory(chromium) as new_page:
+        page = new_page(height=1300, logs=(), reduced_motion="reduce")  # Save As logs a 404.
+        open_chapter(page, url)
+        yield page

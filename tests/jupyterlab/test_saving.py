@@ -1,37 +1,39 @@
 """A notebook that JupyterLab saves has a picture of each figure, and drawing one never costs the reader an edit."""
 
-import base64
 import io
 import json
-import secrets
 from contextlib import contextmanager
 
-import nbformat
 import pytest
 from nbconvert import HTMLExporter
-from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook, new_output
+from nbformat.v4 import new_code_cell, new_markdown_cell, new_output
 from PIL import Image
 from playwright.sync_api import expect
 
 from consensus_lab import System, simulate
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets import Figure
-from tests.browser import POLL_INTERVAL_MS, page_factory
-from tests.jupyterlab.chapter import NOTEBOOK, find_errors, open_chapter, run_all, save_and_reopen, wait_for_kernel
-from tools.notebooks import METADATA, WIDGET_VIEW
-from tools.stills import STILL, list_pictured_outputs, remove_still
+from tests.browser import page_factory
+from tests.jupyterlab.chapter import NOTEBOOK, open_chapter, save_and_reopen
+from tests.jupyterlab.files import (
+    CONTENTS,
+    EXPERIMENT,
+    FIGURE,
+    create_notebook,
+    is_dirty,
+    open_notebook,
+    read_file,
+    read_pictures,
+    read_title,
+    run,
+    save,
+    save_as,
+    set_title,
+    wait_until,
+)
+from tools.notebooks import WIDGET_VIEW
+from tools.stills import list_pictured_outputs, remove_still
 
-IMPORTS = """
-from consensus_lab import System, simulate
-from consensus_lab.protocols import MajorityVote
-from consensus_lab.widgets import Experiment, Figure, Stage
-
-def vote(nodes):
-    return simulate(System(MajorityVote, nodes, {0: "red", 1: "blue"}))
-"""
-FIGURE = "Figure(vote(3), 'A \"vote\" for $1 & <b>')"
-EXPERIMENT = "Experiment(lambda nodes: Figure(vote(nodes)), nodes=[3, 4, 5])"
-CONTENTS = "jupyterapp.serviceManager.contents"
 # Pass each picture's SVG to `drawing.intercept`, and let the test decide when the time for it is up.
 CONTROL_DRAWING = """() => {
     const { set, get } = Object.getOwnPropertyDescriptor(HTMLImageElement.prototype, "src");
@@ -76,49 +78,6 @@ def intercept(page, function):
     page.evaluate(f"() => {{ window.drawing = {{ count: 0, intercept: {function} }} }}")
 
 
-def wait_until(page, condition):
-    page.wait_for_function(f"Boolean({condition})", polling=POLL_INTERVAL_MS)
-
-
-def open_notebook(page, path):
-    page.evaluate("async path => { await jupyterapp.commands.execute('docmanager:open', { path }) }", path)
-    wait_until(page, f"{NOTEBOOK}?.context?.path === '{path}'")
-    wait_for_kernel(page)
-
-
-def create_notebook(page, source, *other_cells):
-    """Open a new notebook with a title and a code cell in place of the current one, and return its path."""
-    path = f"{secrets.token_hex(4)}.ipynb"
-    cells = [new_markdown_cell("Title"), new_code_cell(IMPORTS + source), *other_cells]
-    model = {"type": "notebook", "format": "json", "content": new_notebook(cells=cells, metadata=METADATA)}
-    page.evaluate(f"model => {CONTENTS}.save('{path}', model)", model)
-    previous = page.evaluate_handle("[...jupyterapp.shell.widgets('main')]")
-    open_notebook(page, path)
-    previous.evaluate("widgets => widgets.forEach(widget => widget.dispose())")
-    return path
-
-
-def run(page, selector=".cl-fig"):
-    assert find_errors(run_all(page)) == []
-    page.evaluate(f"void {NOTEBOOK}.content.scrollToItem(0)")
-    page.locator(selector).first.wait_for(state="attached")
-
-
-def set_title(page, text):
-    page.evaluate(f"text => {NOTEBOOK}.model.cells.get(0).sharedModel.setSource(text)", text)
-
-
-def save(page):
-    page.evaluate("jupyterapp.commands.execute('docmanager:save')")
-
-
-def save_as(page, path):
-    page.evaluate(f"() => {{ window.saving = {NOTEBOOK}.context.saveAs() }}")
-    page.locator(".jp-Dialog input").fill(path)
-    page.locator(".jp-Dialog .jp-mod-accept").click()
-    return page.evaluate("saving")
-
-
 @contextmanager
 def limit_uploads(page, size):
     """Refuse to write more than `size` bytes, as a proxy does."""
@@ -141,25 +100,27 @@ def dismiss_error(page):
     expect(page.locator(".jp-Dialog")).to_have_count(0)
 
 
-def start_saving(page):
-    """Save as Ctrl+S does, but only as far as the first picture."""
+def run_and_hold(page):
+    """Run the notebook, and wait until its first picture is being drawn, which then doesn't finish."""
     intercept(page, HOLD)
-    page.evaluate("() => { window.saving = jupyterapp.commands.execute('docmanager:save') }")
+    run(page)
     wait_until(page, "drawing.resume")
 
 
-def read_file(page, path):
-    return nbformat.from_dict(page.evaluate(f"{CONTENTS}.get('{path}')")["content"])
+def start_saving(page):
+    """Save as Ctrl+S does, but only as far as the first write, while a picture is held."""
+    page.evaluate(f"""() => new Promise(resolve => {{
+        const {{ saveState }} = {NOTEBOOK}.context;
+        saveState.connect((_, state) => state === "completed" && setTimeout(resolve));
+        window.saving = jupyterapp.commands.execute("docmanager:save");
+    }})""")
 
 
-def read_title(page, path):
-    return read_file(page, path).cells[0].source
-
-
-def read_pictures(page, path):
-    """Return each figure's picture as bytes, or None if it has a placeholder."""
-    stills = [STILL.search(data["text/html"]) for data in list_pictured_outputs(read_file(page, path))]
-    return [still and base64.b64decode(still["image"]) for still in stills]
+def count_writes(page):
+    page.evaluate(f"""() => {{
+        window.writes = 0;
+        {NOTEBOOK}.context.saveState.connect((_, state) => {{ writes += state === "started" }});
+    }}""")
 
 
 def test_every_figure_is_saved_with_a_picture(page):
@@ -240,35 +201,51 @@ def test_picture_depends_on_neither_the_windows_width_nor_its_colors(page):
     assert all(pictures) and len(set(pictures)) == 1
 
 
+def test_save_is_one_write_once_the_pictures_are_drawn(page):
+    path = create_notebook(page, FIGURE)
+    run_and_hold(page)
+    encode = "HTMLCanvasElement.prototype.toDataURL"
+    page.evaluate(f"""() => new Promise(resolve => {{
+        const original = {encode};
+        {encode} = function (...options) {{
+            {encode} = original;
+            setTimeout(resolve);
+            return original.apply(this, options);
+        }};
+        drawing.resume();
+    }})""")
+    count_writes(page)
+    save(page)
+    assert page.evaluate("writes") == 1 and all(read_pictures(page, path))
+
+
 def test_closing_while_pictures_are_drawn_loses_nothing(page):
     path = create_notebook(page, FIGURE)
     for button, title, has_picture in ("Discard", "Before", False), ("Save", "During", True):
-        run(page)
+        run_and_hold(page)
         set_title(page, "Before")
         start_saving(page)
         assert read_title(page, path) == "Before"
+        set_title(page, "During")
         page.evaluate(f"() => {{ window.closing = {NOTEBOOK}; closing.close() }}")
         page.locator(".jp-Dialog").wait_for()
-        set_title(page, "During")
+        page.evaluate("drawing.resume(), saving")  # The picture is ready while the reader hesitates.
         page.locator(".jp-Dialog button", has_text=button).click()
-        if button == "Discard":
-            wait_until(page, "closing.context.isDisposed")
-        page.evaluate("drawing.resume(), saving")
         wait_until(page, "closing.context.isDisposed")
         assert read_title(page, path) == title and any(read_pictures(page, path)) == has_picture
         open_notebook(page, path)
 
 
-def test_failed_picture_keeps_its_placeholder_and_every_edit(page):
+def test_failed_picture_keeps_its_placeholder_and_is_tried_again(page):
     path = create_notebook(page, FIGURE)
-    run(page)
+    run_and_hold(page)
     for name, fail in FAILURES.items():
-        start_saving(page)
         set_title(page, name)
-        page.evaluate("void jupyterapp.commands.execute('docmanager:save')")  # JupyterLab ignores this one.
-        page.evaluate(f"{fail}, saving")
+        start_saving(page)
+        wait_until(page, "drawing.resume")
+        page.evaluate(f"{fail}, drawing.resume = null, saving")
         assert read_title(page, path) == name and read_pictures(page, path) == [None]
-        assert not page.evaluate(f"{NOTEBOOK}.model.dirty")
+        assert not is_dirty(page)
     intercept(page, DRAW)
     save(page)
     assert any(read_pictures(page, path))
@@ -276,19 +253,32 @@ def test_failed_picture_keeps_its_placeholder_and_every_edit(page):
 
 def test_second_save_writes_at_once_and_waits_for_the_picture(page):
     path = create_notebook(page, FIGURE)
-    run(page)
+    run_and_hold(page)
     start_saving(page)
-    set_title(page, "Autosaved")
-    page.evaluate(f"""() => {{
-        {NOTEBOOK}.context.fileChanged.connect(() => {{ drawing.hasWritten = true }});
-        window.autosaving = {NOTEBOOK}.context.save();
+    set_title(page, "Edited")
+    page.evaluate("saving")  # Until it has finished, JupyterLab would ignore the next one.
+    assert read_title(page, path) == "Title" and is_dirty(page)
+    start_saving(page)
+    assert read_title(page, path) == "Edited" and read_pictures(page, path) == [None]
+    page.evaluate("drawing.resume(), saving")
+    assert any(read_pictures(page, path)) and not is_dirty(page)
+
+
+def test_save_that_waits_its_turn_leaves_out_a_later_edit(page):
+    path = create_notebook(page, FIGURE)
+    run(page)
+    save(page)
+    page.evaluate(f"""async () => {{
+        const {{ context, model }} = {NOTEBOOK};
+        const title = model.cells.get(0).sharedModel;
+        const first = context.save();
+        await new Promise(resolve => setTimeout(resolve));
+        title.setSource("Saved");
+        const second = context.save();
+        title.setSource("Stray");
+        await Promise.all([first, second]);
     }}""")
-    wait_until(page, "drawing.hasWritten")
-    assert read_title(page, path) == "Autosaved"
-    page.evaluate("drawing.hasWritten = false")
-    assert page.evaluate("drawing.resume(), autosaving.then(() => drawing.hasWritten)")
-    page.evaluate("saving")  # It writes again too, and the file can't be read in the meantime.
-    assert any(read_pictures(page, path))
+    assert read_title(page, path) == "Saved" and is_dirty(page)
 
 
 @pytest.mark.slow
@@ -317,7 +307,7 @@ def test_untrusted_output_is_never_mounted(page):
 
 def test_edit_during_the_last_write_is_marked_as_unsaved(page):
     create_notebook(page, FIGURE)
-    run(page)
+    run_and_hold(page)
     start_saving(page)
     page.evaluate(f"""() => {{
         {CONTENTS}.save = (...options) => {{

@@ -62,9 +62,11 @@ def test_normalizing_keeps_all_but_the_record_of_a_run():
     expected = nbformat.reads(nbformat.writes(notebook), as_version=4)
     notebook.cells[1].metadata["execution"] = {"iopub.status.busy": "noon"}
     notebook.metadata["widgets"] = {}
+    notebook.metadata["consensus_lab"] = {"version": 1, "answers": {"tie_break": {"code": "# a trial"}}}
     normalize(notebook)
     assert notebook.cells == expected.cells
     assert notebook.metadata.rise == {"scroll": True} and "widgets" not in notebook.metadata
+    assert "consensus_lab" not in notebook.metadata
 
 
 @pytest.mark.ci

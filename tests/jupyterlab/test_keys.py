@@ -1,0 +1,47 @@
+"""Keys that are pressed in a widget don't edit the notebook."""
+
+import re
+
+from nbformat.v4 import new_code_cell
+from playwright.sync_api import expect
+
+from tests.jupyterlab.chapter import NOTEBOOK
+from tests.jupyterlab.files import EXPERIMENT, FIGURE, create_notebook, run, wait_until
+
+QUESTION = "from consensus_book.widgets import Predict\nPredict('any-rule')"
+KEYS = [*"amberxddvyz", "Shift+M", "Shift+A", "Control+Backspace", "Control+Shift+M", "Control+Shift+ArrowUp"]
+RECORD_COMMANDS = """() => {
+    window.commands = [];
+    jupyterapp.commands.commandExecuted.connect((_, { id, args }) => args._luminoEvent && commands.push(id));
+}"""
+
+
+def test_typing_in_a_widget_runs_no_command(jupyter):
+    page = jupyter
+    create_notebook(page, FIGURE, new_code_cell(EXPERIMENT), new_code_cell(QUESTION))
+    run(page)
+    page.evaluate(RECORD_COMMANDS)
+    controls = page.locator(".cl-next").first, page.locator(".noUi-handle"), page.locator("[data-choice]").first
+    for index, control in enumerate(controls, 1):
+        page.evaluate(f"{NOTEBOOK}.content.scrollToItem({index}, 'center')")
+        control.click()
+        for key in KEYS * 2:
+            page.keyboard.press(key)
+    page.keyboard.press("Shift+Enter")
+    wait_until(page, "commands.length")
+    assert page.evaluate("commands") == ["runmenu:run"]
+
+
+def test_propose_puts_the_focus_in_its_field(jupyter):
+    page = jupyter
+    create_notebook(page, "Figure(simulate(System(MajorityVote, 3, {0: 'red'})).rewind(1))")
+    run(page)
+    figure = page.locator(".cl-fig")
+    for node, value in ("B", "amber"), ("C", "cyan"):
+        figure.locator(".cl-moments > ol li").first.click()
+        figure.get_by_role("button", name=re.compile(f"^{node}(:|$)")).dispatch_event("click")
+        figure.get_by_role("button", name="Propose…").click()
+        expect(figure.get_by_label("Another value")).to_be_focused()
+        page.keyboard.type(f"{value}\n")
+        expect(figure).to_contain_text(f"{node} proposes {value}")
+    assert page.evaluate(f"{NOTEBOOK}.model.cells.length") == 2
