@@ -43,8 +43,8 @@ BUNDLE_FOLDERS.append(Path(__file__).parent / "bundles")
 class Exercise(ExerciseEditor):
     """An editor and checker for a built-in or custom exercise.
 
-    The editor saves its code in the browser. To keep an answer in a notebook, check it in a cell with
-    `consensus_book.exercises.Exercise.check`.
+    The editor saves its code in the browser and, in JupyterLab, Notebook and JupyterLite, in the notebook's metadata.
+    To keep an answer in a notebook elsewhere, check it in a cell with `consensus_book.exercises.Exercise.check`.
 
     Parameters
     ----------
