@@ -4,12 +4,12 @@ import pytest
 
 from consensus_book.chapters.replication import SlowClockRaft
 from consensus_book.protocols.raft_extensions import LeaseReadRaft, LocalReadRaft, QuorumReadRaft
-from consensus_lab import Crash, Partition, Propose, Restart, Run, System, Timeout, constant, simulate
+from consensus_lab import Crash, Partition, Propose, ProtocolError, Restart, Run, System, Timeout, constant, simulate
 from consensus_lab.checker import extract_history, linearize
 from consensus_lab.protocols import state_machines
 from consensus_lab.protocols.raft.raft import Raft
 from consensus_lab.protocols.replication.clients import Client
-from consensus_lab.protocols.state_machines import Read, Write
+from consensus_lab.protocols.state_machines import Get, KeyValue, Machine, Read, Write
 from tests.protocols.variants import ForgetsItsLease
 
 WRITER, READER = 3, 4
@@ -79,3 +79,49 @@ def test_lease_outlasts_follower_restart(protocol):
     run = simulate(system, delay=constant(0.1), faults=faults, until=95)
     assert run.last[writer].answers, "the restarted follower eventually votes"
     assert bool(linearize(extract_history(run), RegisterServer.machine)) == (protocol is not ForgetsItsLease)
+
+
+class Mailbox(Machine):
+    initial = ["first", "second"]
+
+    def apply(self, letters, command):
+        return letters, letters.pop(0)
+
+
+class LoggedMailbox(Mailbox):
+    def is_read_only(self, command):
+        return False
+
+
+class Seeded(KeyValue):
+    initial = (("x", 1),)
+
+
+def ask(protocol, machine, *commands):
+    server = type("Server", (protocol,), {"machine": machine})
+    run = simulate(System([server] * 3 + [Client], proposals={3: commands}), until=100)
+    return [answer for _, _, answer in run.last[3].answers]
+
+
+@pytest.mark.parametrize("protocol", [LocalReadRaft, QuorumReadRaft, LeaseReadRaft])
+def test_read_that_changes_the_state_is_refused(protocol):
+    with pytest.raises(ProtocolError, match=r"Read\(\) changes it; define Mailbox.is_read_only"):
+        ask(protocol, Mailbox(), Read(), Read())
+    assert ask(protocol, LoggedMailbox(), Read(), Read()) == ["first", "second"]
+    assert ask(protocol, Seeded(), Get("x")) == [1]
+
+
+class Cache(Machine):
+    """A read makes its key the most recently used."""
+
+    initial = {"x": 1, "y": 2}
+
+    def apply(self, state, command):
+        state[command.key] = state.pop(command.key)
+        return state, state[command.key]
+
+
+def test_read_that_reorders_a_dict_is_refused():
+    assert ask(QuorumReadRaft, Cache(), Get("y")) == [2]
+    with pytest.raises(ProtocolError, match="must leave the state unchanged"):
+        ask(QuorumReadRaft, Cache(), Get("x"))

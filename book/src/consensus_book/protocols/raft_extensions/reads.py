@@ -14,10 +14,10 @@ know which of its entries are committed.
 """
 
 from consensus_book.protocols.raft_extensions.confirmed_reads import ConfirmedReads
+from consensus_book.protocols.raft_extensions.read_only import apply_read
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft import RequestVote
 from consensus_lab.protocols.raft.messages import InTerm
-from consensus_lab.protocols.state_machines import apply_to_copy
 
 
 class ConfirmLeader(InTerm):
@@ -54,8 +54,7 @@ class LocalReadRaft(Raft):
     def answer_read(self, entry):
         """Answer a read from the local state machine."""
         state, _sessions = self.state
-        _, answer = apply_to_copy(self.machine, state, entry.command)
-        self.reply(entry, answer)
+        self.reply(entry, apply_read(self.machine, state, entry.command))
 
 
 class QuorumReadRaft(LocalReadRaft, ConfirmedReads):
