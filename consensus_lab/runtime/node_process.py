@@ -37,6 +37,7 @@ class HostSettings(TypedDict):
     path: str  # the node's database
     owner: str  # identifies the cluster and the node in that database
     min_saves: int  # a database with fewer saves is stale
+    hash_seed: str  # for PYTHONHASHSEED, which decides the order of a set of strings
 
 
 class NodeProcess:
@@ -64,6 +65,7 @@ class NodeProcess:
         self._replies: dict[int, Future[Any]] = {}
         # The child must import the same modules as this process. So it gets this `sys.path`, in which "" stands for the
         # current directory, and -P keeps Python from putting another directory in front of it.
+        import_path = os.pathsep.join(path or os.getcwd() for path in sys.path)
         with open(log, "ab") as errors:
             self._process: Any = subprocess.Popen(
                 [sys.executable, "-P", "-m", "consensus_lab.runtime.host"],
@@ -71,7 +73,7 @@ class NodeProcess:
                 stdout=subprocess.PIPE,
                 stderr=errors,
                 pass_fds=settings["sockets"],
-                env=os.environ | {"PYTHONPATH": os.pathsep.join(path or os.getcwd() for path in sys.path)},
+                env=os.environ | {"PYTHONPATH": import_path, "PYTHONHASHSEED": settings["hash_seed"]},
                 process_group=0,  # so that Ctrl-C in the parent does not reach the nodes
             )
         self.pid: int = self._process.pid

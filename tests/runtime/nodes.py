@@ -111,3 +111,15 @@ class Orderly(Node):
 
     def receive(self, sender, message):
         self.seen.append(message.text)
+
+
+class ListsSet(Node):
+    """Records the order of a set of strings that it has just built."""
+
+    order: list = []
+
+    def propose(self, value):
+        self.order = list(set(value))
+
+    def receive(self, sender, message):
+        pass
