@@ -274,7 +274,7 @@ def _differs(first: object, second: object) -> bool:
 
 
 def _get_package(module: str | None) -> str:
-    return (module or "").partition(".")[0]
+    return str(module or "").partition(".")[0]  # that of a class of Cython's may be a descriptor
 
 
 def _is_internal(name: str) -> bool:
