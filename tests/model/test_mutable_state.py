@@ -35,6 +35,7 @@ from consensus_lab import (
 from consensus_lab.model.values.ordering import canonical_key
 from consensus_lab.model.values.snapshots import freeze, strict_equal, thaw
 from consensus_lab.model.values.text import show
+from consensus_lab.protocols import LeaderPaxos, Paxos
 from consensus_lab.viz.scene.build import build_scene
 from tests.model.failures import assert_proposal_fails, make_protocol
 from tests.model.mutable import VALUES, Box, CoinCourier, Courier, Parcel
@@ -190,3 +191,16 @@ def test_mutable_and_immutable_spellings_agree_under_every_hash_seed():
         for seed in "012"
     }
     assert len(outputs) == 1
+
+
+@pytest.mark.parametrize("protocol", [Paxos, LeaderPaxos])
+@pytest.mark.parametrize("value", [["Ada"], {"user": "Ada", "id": 1}, {"Ada"}, ("Ada", [1])])
+def test_paxos_says_what_to_propose_instead_of_a_mutable_value(protocol, value):
+    for attempt in (
+        lambda: simulate(System(protocol, 3), faults=[(0, Propose(0, value))], until=40),
+        lambda: explore(System(protocol, 3, {0: value, 2: value}, timeouts=1)),
+    ):
+        with pytest.raises(
+            ProtocolError, match="a proposal .* must be immutable .* propose a tuple or a frozen dataclass"
+        ):
+            attempt()

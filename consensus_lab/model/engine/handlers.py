@@ -26,6 +26,7 @@ import operator
 from collections.abc import AsyncGenerator, Callable, Coroutine, Generator, Mapping
 from dataclasses import replace
 from functools import cached_property
+from itertools import combinations
 from typing import Any, NoReturn
 
 from consensus_lab.model.engine.purity import Guard
@@ -38,8 +39,9 @@ from consensus_lab.model.messages import Envelope
 from consensus_lab.model.node import Effects, Node, Pick, read_defaults
 from consensus_lab.model.parameters import Parameters
 from consensus_lab.model.values import Value
+from consensus_lab.model.values.decisions import is_same_decision
 from consensus_lab.model.values.ordering import Trial
-from consensus_lab.model.values.snapshots import PLAIN_TYPES, Freezer, Snapshot, freeze, iter_classes, thaw
+from consensus_lab.model.values.snapshots import PLAIN_TYPES, Freezer, Snapshot, freeze, is_hashable, iter_classes, thaw
 from consensus_lab.model.values.text import show, stable_repr
 
 Invoke = Callable[..., object]  # calls a handler with its arguments; tools replace it to watch or limit the call
@@ -69,6 +71,7 @@ class Handlers:
         self.sorts_dicts = sorts_dicts
         self._halts_on_bugs = halts_on_bugs or system.halt_on_error
         self._blanks: dict[int, LocalState] = {}
+        self.proposed = set(map(freeze, system.proposals.values()))  # and any others that a node has handled
         self.guard = Guard(system.classes)  # the context in which handlers are called; it checks that they are pure
         self.require_same_classes(freeze(system.proposals))
 
@@ -210,6 +213,7 @@ class _Step:
             case Deliver(envelope) if not is_start_signal(event):
                 self._call(node, "receive", envelope.sender, thaw(envelope.frozen_message))
             case Propose():
+                self._code.proposed.add(event.frozen_value)
                 self._call(node, "propose", thaw(event.frozen_value))
             case Timeout():
                 effects.timers = tuple([name for name in effects.timers if name != event.frozen_name])
@@ -222,7 +226,11 @@ class _Step:
         names = start.snapshot.names
         _require_attributes(node, local.node, self._code.system)
         _require_same_fields(node, names)
-        values = _freeze_fields({name: vars(node)[name] for name in names}, start.fields, self._code.sorts_dicts)
+        try:
+            values = _freeze_fields({name: vars(node)[name] for name in names}, start.fields, self._code.sorts_dicts)
+        except ProtocolError:
+            _reject_shared_proposal(node, self._code.proposed)
+            raise
         self._code.guard.reject_copies((values, event.key, effects.decisions, *effects.sent, *effects.timers))
         return NodeSnapshot(names, values, effects.decisions, effects.timers)
 
@@ -352,6 +360,15 @@ def _require_same_fields(node: Node, names: tuple[str, ...]) -> None:
         )
     if deleted := set(names) - vars(node).keys():
         raise ProtocolError(f"self.{min(deleted)} cannot be deleted; assign None instead")
+
+
+def _reject_shared_proposal(node: Node, proposed: set[Snapshot]) -> None:
+    """Raise ProtocolError if two fields hold one mutable proposal. Its author may not be the protocol's."""
+    for (first, value), (second, other) in combinations(vars(node).items(), 2):
+        if value is other and not is_hashable(value) and any(is_same_decision(value, thaw(p)) for p in proposed):
+            requirement = f"a proposal that is kept in two fields ({first} and {second}) must be immutable throughout"
+            fix = "propose a tuple or a frozen dataclass, or have the protocol store a copy"
+            raise ProtocolError(f"{requirement}, got {value!r:.80}; {fix}") from None
 
 
 def _reject_result(handler: str, result: object) -> NoReturn:
