@@ -152,6 +152,19 @@ class Parameters:
             raise ProtocolError(f"{self}: there is no node {node!r}; node IDs are 0 to {self.n - 1}")
         return node
 
+    def validate_group(self, group: object) -> tuple[int, ...]:
+        """Return the node IDs in `group`, or raise ProtocolError if it holds anything else."""
+        nodes = as_tuple(group, "a group must be a collection of node IDs, such as {0, 1}")
+        return tuple(map(self.validate_node_id, nodes))
+
+    def validate_channel(self, channel: object) -> tuple[int, int]:
+        """Return the sender and the receiver of `channel`, or raise ProtocolError unless it is an ordered pair."""
+        requirement = "a channel must be a (sender, receiver) pair of node IDs, such as (0, 1)"
+        nodes = as_tuple(channel, requirement)
+        require(len(nodes) == 2 and not issubclass(type(channel), (set, frozenset, dict)), requirement, channel)
+        sender, receiver = self.validate_group(nodes)
+        return sender, receiver
+
     def validate_proposal(self, node: int, value: Value, earlier: Sequence[Value] = ()) -> None:
         """Raise ProtocolError unless `node` can propose `value`, alongside the planned and the `earlier` proposals."""
         cls = self.classes[node]

@@ -137,3 +137,36 @@ def test_a_script_continues_a_run():
     start = simulate(System(Echo, 3, {A: 1}), seed=0).rewind(1)
     run = Script(start).exchange(A, B, Ping).run
     assert run.rewind(1) == start and run.last[A].heard == (1,)
+
+
+@pytest.mark.parametrize("strict", [True, False])
+@pytest.mark.parametrize(("step", "problem"), [
+    (lambda script: script.partition({"A", "B"}, {"C"}), "there is no node"),
+    (lambda script: script.partition([{A, B}, {C}]), "there is no node"),
+    (lambda script: script.partition({A, B}, {3}), "there is no node 3"),
+    (lambda script: script.partition(A, B), "a group must be"),
+    (lambda script: script.deliver_all((A, B), ("A", "C")), "there is no node 'A'"),
+    (lambda script: script.deliver_all(A, B), "a channel must be"),
+    (lambda script: script.deliver_all({A, B}), "a channel must be"),
+    (lambda script: script.deliver_all([(A, B), (A, C)]), "there is no node"),
+    (lambda script: script.deliver("A", "B"), "there is no node 'A'"),
+    (lambda script: script.deliver(A, B, "Ping"), "must be a Message subclass"),
+    (lambda script: script.deliver(B, C, Ping(1)), "must be a Message subclass"),
+    (lambda script: script.exchange(A, [B, "C"], Ping), "there is no node 'C'"),
+    (lambda script: script.exchange(A, B, Echo), "must be a Message subclass"),
+    (lambda script: script.drop([Ping, Pong]), "must be a Message subclass"),
+    (lambda script: script.drop(A, B), "must be a Message subclass"),
+    (lambda script: script.crash("A"), "there is no node 'A'"),
+])  # fmt: skip
+def test_malformed_argument_is_refused_before_any_step(step, problem, strict):
+    script = ping(1, strict=strict)
+    with pytest.raises(ProtocolError, match=problem):
+        step(script)
+    assert script.run == ping(1).run and not script.run.outages
+
+
+def test_groups_channels_and_kinds_can_be_written_in_other_ways():
+    assert ping(1).partition(iter([A, B]), [C]).run.outages == ping(1).partition({A, B}, {C}).run.outages
+    expected = ping(1).deliver(A, B, Ping).run
+    assert ping(1).deliver_all([A, B]).run == ping(1).deliver_all(iter([A, B])).run == expected
+    assert ping(1).deliver(A, B, Ping | Pong).run == ping(1).deliver(A, B, (Ping, Pong)).run == expected

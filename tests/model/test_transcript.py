@@ -22,6 +22,7 @@ from consensus_lab import (
     verdict,
 )
 from consensus_lab.viz.scene.build import build_scene
+from tests.model.small import DecidesEach
 
 Status = Enum("Status", "ALIVE SUSPECT")
 Level = IntEnum("Level", "LOW HIGH")
@@ -220,3 +221,18 @@ def test_dict_is_printed_in_the_order_that_a_handler_sees():
 
     text = str(simulate(System(Reorders, 2, {0: "go"})))
     assert "go: counts = {b: 2, a: 1}" in text and "Tally(counts={b: 2, a: 1}): decides b" in text
+
+
+def test_second_decision_is_an_effect():
+    run = Run(System(DecidesEach, 1), [Propose(0, "red"), Propose(0, "red"), Propose(0, "blue")])
+    assert [run.effects(step) for step in (1, 2, 3)] == [["decides red"], [], ["decides blue"]]
+
+
+def test_control_characters_are_escaped():
+    value = "café\x1b[2K\x08\t\x9b\u202e"
+    run = Run(System(DecidesEach, 1, names=["A\x07"]), [Propose(0, "two\r\nlines"), Propose(0, value)])
+    lines = str(run).split("\n")
+    assert all((line.expandtabs() if "|" in line else line).isprintable() for line in lines)
+    assert lines[1].endswith(r"A\x07 proposes two\r\nlines: decides two\r\nlines")
+    assert lines[-1].endswith(r"then café\x1b[2K\x08\t\x9b\u202e")
+    assert "| got\tcafé" in str(run)

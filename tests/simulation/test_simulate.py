@@ -1,9 +1,11 @@
 """The simulator follows the model and honors its delay, loss, partition and crash options."""
 
+import pickle
 import random
 import weakref
 from collections import Counter
-from itertools import pairwise
+from itertools import pairwise, product
+from math import inf
 from statistics import mean
 
 import pytest
@@ -12,6 +14,7 @@ from hypothesis import strategies as st
 
 from consensus_lab import (
     Crash,
+    Cut,
     Deliver,
     Drop,
     Duplicate,
@@ -20,13 +23,16 @@ from consensus_lab import (
     Node,
     Partition,
     Propose,
+    ProtocolError,
     Restart,
     Run,
     Simulation,
     System,
+    Termination,
     Timeout,
     constant,
     exponential,
+    leads_to,
     simulate,
     uniform,
 )
@@ -371,17 +377,103 @@ def test_max_events_limits_length():
     assert simulate(system, max_events=17) == simulate(system).rewind(17)
 
 
-@pytest.mark.filterwarnings("error")
-def test_default_limit_warns_if_it_ends_a_run_before_until(monkeypatch):
+@pytest.fixture
+def low_limit(monkeypatch):
     monkeypatch.setattr("consensus_lab.simulation.simulator.DEFAULT_MAX_EVENTS", 20)
+
+
+@pytest.mark.parametrize(("faults", "until", "goal"), [
+    ([], 500, "until=500"),
+    ([(400, Crash(0))], None, "the fault at time 400"),
+    ([(400, Propose(0, "red"))], inf, "the fault at time 400"),
+    ([Partition(400, inf, [{0, 1}])], None, "the fault at time 400"),
+    ([Cut(0, 400, [(0, 1)])], None, "the fault at time 400"),
+])  # fmt: skip
+def test_default_limit_must_not_come_before_until_or_a_fault(low_limit, faults, until, goal):
     system = System(Raft, 3)
-    with pytest.warns(RuntimeWarning, match="before until=500; pass a larger max_events") as caught:
-        run = simulate(system, until=500)
-        Simulation(system).run(until=500)
-    assert [warning.filename for warning in caught] == [__file__] * 2
-    assert run.until is None
-    assert simulate(system) == simulate(system, until=500, max_events=20) == run
+    message = f"must reach {goal}, but the default of 20 events .* pass a larger max_events"
+    with pytest.raises(ProtocolError, match=message):
+        simulate(system, faults=faults, until=until)
+    with pytest.raises(ProtocolError, match=message):
+        Simulation(system, faults=faults).run(until=until)
+    assert simulate(system, faults=faults, until=until, max_events=20).until is None
+
+
+def test_default_limit_otherwise_marks_the_run(low_limit):
+    system = System(Raft, 3)
+    run = simulate(system)
+    assert len(run) == 20 and "timer" in run.cutoff and "The run is cut off here" in str(run)
+    assert simulate(system, until=inf) == simulate(system, until=run.times[-1]) == run
+    assert len(simulate(system, faults=[Cut(0, inf, [(0, 1)]), (1, Crash(2))])) == 20
     assert simulate(system, after=run, until=run.times[-1] + 0.1).until is not None
+
+
+VOTE = System(MajorityVote, 3, {0: "red"})
+CRASHES = [(0.1, Crash(1)), (0.1, Crash(2))]
+ENDS = [Termination(), leads_to(lambda c: c.proposed, lambda c: c.decisions, name="Ends")]
+
+
+class Waits(Node):
+    """Waits for the proposal "go", with a timer that changes nothing."""
+
+    def start(self):
+        self.set_timer("tick")
+
+    def timeout(self, name):
+        self.set_timer("tick")
+
+    def propose(self, value):
+        if value == "go":
+            self.decide(value)
+
+
+@pytest.mark.parametrize(("system", "faults", "later", "cutoff"), [
+    (VOTE, CRASHES, [(20, Restart(1)), (20, Restart(2))], ("restart",)),
+    (VOTE, CRASHES, [(20, Propose(0, "blue")), (0, Propose(0, "red"))], ("proposal",)),
+    (System(Waits, 1, {0: "wait"}), [], [(0, Propose(0, "wait")), (20, Propose(0, "go"))], ("timer", "proposal")),
+])  # fmt: skip
+def test_run_that_is_cut_off_before_help_is_not_stuck(system, faults, later, cutoff):
+    assert simulate(system, faults=faults, until=10).check(ENDS).keys() == {"Termination", "Ends"}
+    run = simulate(system, faults=faults + later, until=10)
+    copies = Run.from_json(run.to_json(), system.classes), pickle.loads(pickle.dumps(run)), run.rewind(len(run))
+    for copy in run, *copies:
+        assert copy.cutoff == cutoff and not copy.check(ENDS)
+        assert str(copy).splitlines()[-1].startswith("The run is cut off here, before a ")
+
+
+def test_run_that_nothing_scheduled_can_unblock_is_stuck():
+    split = System(MajorityVote, 2, {0: "red", 1: "blue"})
+    lossy = VOTE.replace(network="lossy")
+    for system, faults in [
+        (split, [(20, Crash(0))]),
+        (VOTE, [*CRASHES, (20, Propose(1, "blue"))]),
+        (lossy, [Partition(0, 20, [{1, 2}])]),
+    ]:
+        run = simulate(system, faults=faults, until=10)
+        assert "Termination" in run.violations and not run.cutoff and "cutoff" not in run.to_object()
+
+
+def test_run_says_that_it_was_cut_off_during_a_partition():
+    run = simulate(VOTE, faults=[Partition(0, 20, [{1, 2}])], until=10)
+    assert str(run).endswith("The run is cut off here, before a delivery and a partition's end.")
+
+
+def test_faults_may_be_made_from_iterators():
+    for fault, expected in [
+        (Cut(0, 9, product([0], [1, 2])), Cut(0, 9, [(0, 1), (0, 2)])),
+        (Cut(0, 9, [iter([0, 1])]), Cut(0, 9, [(0, 1)])),
+        (Partition(0, 9, map(iter, [[0, 1], [2]])), Partition(0, 9, [{0, 1}, {2}])),
+    ]:
+        for _ in range(2):
+            assert simulate(VOTE, faults=[fault]) == simulate(VOTE, faults=[expected]) != simulate(VOTE)
+
+
+@pytest.mark.parametrize(
+    "fault", [Cut(0, 9, [{0, 1}]), Cut(0, 9, (0, 1)), Partition(0, 9, [0, 1]), Partition(0, 9, "AB")]
+)
+def test_ambiguous_fault_is_refused(fault):
+    with pytest.raises(ProtocolError, match="node IDs"):
+        simulate(VOTE, faults=[fault])
 
 
 @pytest.mark.slow

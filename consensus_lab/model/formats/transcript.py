@@ -51,9 +51,8 @@ class Transcript:
         """Describe each change that event number `step` made to its node."""
         node = self._events[step - 1].node
         before, after = self._configurations[step - 1 : step + 1]
-        effects: list[str] = []
-        if node in after.decisions and node not in before.decisions:
-            effects.append(f"decides {show(after.decisions[node])}")
+        decisions = after.decided_values(node)[len(before.decided_values(node)) :]
+        effects = [f"decides {show(value)}" for value in decisions]
         for name, old, new in list_field_changes(before, after, node):
             effects += self._list_changes(name, old, new)
         if node in after.crashed:  # a crash removes the fields that only `start` creates

@@ -22,7 +22,7 @@ from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.introspection.source import describe_function, has_statement
 from consensus_lab.model.node import Node
 from consensus_lab.model.properties.definitions import CheckResult, Property, Violation, evaluate
-from consensus_lab.model.properties.fairness import RunLike, describe_fair_cycle, omit_delivered
+from consensus_lab.model.properties.fairness import RunLike, describe_fair_cycle, is_paused, omit_delivered
 from consensus_lab.model.values.text import join_words
 
 Condition = Callable[[Configuration], Any]
@@ -217,7 +217,7 @@ class LeadsTo(Property):
     def violation(self, run: RunLike) -> Violation | None:
         """Return a violation if the run ends quiescent or in a fair cycle while a response is pending, or else None."""
         triggered_at, after_response = self.find_pending(run)
-        if triggered_at is None:
+        if triggered_at is None or is_paused(run):
             return None
         noun = "event" if triggered_at == 1 else "events"
         summary = f"triggered after {triggered_at} {noun} but never satisfied"
