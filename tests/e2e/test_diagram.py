@@ -15,6 +15,7 @@ from tests.book.variables import read_cells, read_payloads
 from tests.e2e.figures import seek
 from tests.e2e.legibility import find_defects
 from tests.e2e.sharing import go_to, open_tab
+from tests.model.small import DecidesEach
 
 A, B, C = range(3)
 PROPOSALS = {A: "red", B: "blue"}
@@ -195,3 +196,13 @@ def test_crash_ends_a_leader_s_badge_and_is_not_giving_up(show):
     expect(page.locator(".note .majority")).to_have_count(0)
     expect(page.locator(".ballot-name:visible", has_text="crashes")).to_have_count(2)
     expect(page.locator(".ballot .gave-up")).to_have_count(0)
+
+
+def test_second_decision_has_its_own_label_and_color(show):
+    run = Script(System(DecidesEach, 2)).propose(A, "red").propose(A, "blue").run
+    page = show(Figure(run, view="spacetime", moments=[(1, "First."), (2, "Second.")]))
+    for step, label in (1, "decidesred"), (2, "decidesblue"), (1, "decidesred"):
+        seek(page, step - 1)
+        expect(page.locator(".cl-time .note", has_text="decides")).to_have_text([label])
+    marks = page.locator(".cl-time .mark [data-slot]")
+    assert marks.evaluate_all("marks => marks.map((mark) => mark.dataset.slot)") == ["0", "1"]

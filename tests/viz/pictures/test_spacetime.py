@@ -13,6 +13,7 @@ from consensus_lab import (
     Drop,
     Message,
     Node,
+    Propose,
     ProtocolError,
     Run,
     Script,
@@ -25,6 +26,7 @@ from consensus_lab import (
 )
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.viz import color, plot_run
+from tests.model.small import DecidesEach
 from tests.widgets.schedules import runs
 
 A, B, C, D = range(4)
@@ -158,3 +160,9 @@ def test_errors_say_what_to_do(monkeypatch):
     monkeypatch.setitem(sys.modules, "matplotlib", None)
     with pytest.raises(ModuleNotFoundError, match="pip install matplotlib"):
         plot_run(Run(system))
+
+
+def test_second_decision_is_drawn():
+    run = Run(System(DecidesEach, 1), [Propose(A, "red"), Propose(A, "blue")])
+    marks = {each.get_label(): each.get_offsets().tolist() for each in plot_run(run, Figure().subplots()).collections}
+    assert marks["decides red"] == [[1, A]] and marks["decides blue"] == [[2, A]]

@@ -160,7 +160,7 @@ function describeStep({ run, focus }: Viewport, k: number, node: number): Chips 
   }
   if (!focus.nodes.includes(node)) return [];
   const decision = run.states[k][node].value; // A log server has none.
-  if (step.mark === "decide" && decision) return [{ word: "decides" }, decision];
+  if (step.mark === "decide" && decision) return [{ word: "decides" }, step.decision ?? decision];
   const verb = VERBS[step.kind];
   if (!verb) return [];
   const value = step.printed ?? step.value;
