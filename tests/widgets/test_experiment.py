@@ -178,3 +178,31 @@ def test_result_must_be_measurements_or_a_figure_without_a_plot():
 def test_invalid_sliders_are_rejected(values, message):
     with pytest.raises(ValueError, match=message):
         Experiment(survivors, **values)
+
+
+def count_majority(nodes):
+    return {"Majority": nodes // 2 + 1}
+
+
+@pytest.mark.parametrize(("values", "advice"), [
+    ((1, 10, 1), "write [1, 10, 1] for just these, or range(1, 11) to go from 1 to 10"),
+    ((1, 9, 2), "range(1, 10, 2)"),
+    ((3, 5), "write [3, 5] for just these, or range(3, 6)"),
+    ((0.0, 1.0, 0.1), "write [0.0, 1.0, 0.1] for just these, or a range or a longer list"),
+    ((1, 5, 0), "write [1, 5, 0]"),
+    (5, "write nodes=[5]"),
+])  # fmt: skip
+def test_values_that_interact_reads_as_a_range_are_refused(values, advice):
+    with pytest.raises(ValueError, match=re.escape(advice)):
+        Experiment(count_majority, nodes=values)
+
+
+@pytest.mark.parametrize("values", [(3, 5, 7), (3,), (9, 7, 5, 3), [1, 10, 1], range(2), (False, True)])
+def test_other_values_are_taken_as_they_are(values):
+    slider = Experiment(count_majority, nodes=values).sliders["nodes"]
+    assert [value for _, value in slider.options] == list(values)
+
+
+def test_measurement_with_a_sliders_label_is_refused():
+    with pytest.raises(ValueError, match="can't have a slider's label, got 'Nodes'"):
+        Experiment(lambda nodes: {"Nodes": nodes + 1}, nodes=[3, 5])
