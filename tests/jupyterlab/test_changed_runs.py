@@ -87,6 +87,8 @@ def test_experiment_stage_and_comparison_are_saved_as_changed(jupyter):
     for index in 1, 2, 3:
         page.evaluate(f"{NOTEBOOK}.content.scrollToItem({index}, 'center')")
         cell = page.locator(f".jp-Cell[data-windowed-list-index='{index}']")
+        if index == 3:
+            cell.get_by_role("button", name="Go.").click()  # The other side stays here.
         stage = cell.locator(".cl-box") if index == 2 else explore(cell)
         go_to(stage, 2)
         stage.locator(".node").nth(2).dispatch_event("click")
@@ -99,6 +101,9 @@ def test_experiment_stage_and_comparison_are_saved_as_changed(jupyter):
             expect(page.locator(".cl-dialog")).to_have_count(0)
     pictures += read_pictures(page, path)
     assert all(pictures) and len(set(pictures)) == 6
+    ((_, payload),) = iter_widgets(read_file(page, path).cells[3].outputs[0].data["text/html"])
+    _changed, (parked,) = payload["moments"]
+    assert {moment["k"] for moment in parked} == {2}
 
     page.evaluate(f"{NOTEBOOK}.content.scrollToItem(1, 'center')")
     page.locator(".noUi-handle").press("ArrowRight")

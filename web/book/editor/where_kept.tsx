@@ -4,7 +4,7 @@ import { classes } from "#lab/shared/values.ts";
 import { Text } from "#lab/ui/text.tsx";
 import type { ModelProps } from "./model.ts";
 
-const HOW_TO_ADD = "Edit it or press Check to add it.";
+const HOW_TO_ADD = "Saving leaves it out until you edit it or press Check.";
 const KEPT = "Your code is kept in this notebook, so save the notebook to keep it or hand it in.";
 const NOTES = {
   notebook: KEPT,

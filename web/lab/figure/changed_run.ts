@@ -12,15 +12,21 @@ const isChanged = ({ session }: PaneModel) => !session.isOriginal.value;
 const listMoments = ({ timing }: PaneModel): KeyMoment[] =>
   timing.value.stops.map(({ k, text, focus, observed }) => ({ k, text, focus, observed }));
 
+/** Return the end of a changed run, or the moment at which an original one is parked. */
+function findRestingMoment(pane: PaneModel) {
+  const moments = listMoments(pane);
+  return moments.at(isChanged(pane) ? -1 : Math.max(Math.floor(pane.position.value), 0))!;
+}
+
 /** Return a figure of the runs on screen that rests at their end, or null if they are the originals. */
 export function describeChangedRun(model: FigureModel): ChangedRun | null {
   const changed = model.panes.filter(isChanged);
   if (!changed.length) return null;
   const narrated = changed.includes(model.active.value) ? model.active.value : changed[0];
   const moments = listMoments(narrated);
-  // Runs that play side by side need equally many moments, so the other one waits at its last.
+  // Runs that play side by side need equally many moments, so the other one repeats a single moment.
   const listAlignedMoments = (pane: PaneModel) =>
-    pane === narrated ? moments : moments.map(() => listMoments(pane).at(-1)!);
+    pane === narrated ? moments : moments.map(() => findRestingMoment(pane));
   const outcome = model.payload.outcome && (narrated.session.run.value.ending ?? "");
   const payload: FigurePayload = {
     ...model.payload,
