@@ -108,10 +108,11 @@ def launch_chromium():
         executable = find_chromium(playwright)
         if executable is None:
             skip_or_fail(NO_BROWSER)
-        yield lambda *flags: playwright.chromium.launch(
+        ignored = ["--disable-dev-shm-usage"] if has_shared_memory else []
+        yield lambda *flags, has_scrollbars=False: playwright.chromium.launch(
             executable_path=executable,
             args=CHROMIUM_FLAGS + flags,
-            ignore_default_args=["--disable-dev-shm-usage"] if has_shared_memory else [],
+            ignore_default_args=[*ignored, "--hide-scrollbars"] if has_scrollbars else ignored,
         )
 
 
