@@ -277,9 +277,30 @@ def test_progress_survives_reload_until_reset(derive):
     play(page, "C")
     get_button(page, "Fix it").click()
     expect(page.locator("[data-fix=ManyBallots]")).to_have_attribute("data-status", "right")
+    for dismiss in get_button(page, "Cancel").click, lambda: page.keyboard.press("Escape"):
+        get_button(page, "Reset all").dblclick()
+        page.keyboard.press("Enter")
+        dismiss()
+        expect(get_button(page, "Reset all")).to_be_focused()
+        expect(page.get_by_role("button", name="not reached yet")).to_have_count(4)
     get_button(page, "Reset all").click()
+    get_button(page, "Really reset all?").click()
     expect(page.get_by_role("button", name="not reached yet")).to_have_count(5)
     expect(get_outcome(page)).to_be_empty()
+
+
+def test_move_keeps_what_another_tab_has_achieved(derive):
+    page = derive()
+    attack = {"run": {"events": []}}
+    other = {"at": STEPS[3], "reached": STEPS[3], "attacks": {STEPS[2]: attack}, "tried": {STEPS[0]: ["Other"]}}
+    page.evaluate("other => localStorage.setItem('consensus-lab derive', JSON.stringify(other))", other)
+    play(page, "C")
+    get_button(page, "Fix it").click()
+    page.locator("[data-fix=ManyBallots]").click()
+    stored = page.evaluate("JSON.parse(localStorage.getItem('consensus-lab derive'))")
+    assert stored["reached"] == STEPS[3]
+    assert set(stored["attacks"]) == {STEPS[0], STEPS[2]}
+    assert stored["tried"] == {STEPS[0]: ["Other", "ManyBallots"]}
 
 
 INVALID_STATE = '{"at": 9, "reached": "x", "attacks": {"OneBallot": null}, "tried": {"OneBallot": "<b>"}}'

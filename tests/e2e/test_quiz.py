@@ -26,6 +26,17 @@ def test_complete_quiz_by_keyboard_across_reload(show, axe):
     page.get_by_role("button", name="Begin").wait_for()
 
 
+def test_answer_changes_no_other_in_storage(show):
+    page = show(Quiz(), request="null")
+    page.get_by_role("button", name="Begin").click()
+    # Another tab answers the last question, and then deletes every answer.
+    for question, other in zip(POSTTEST, [{POSTTEST[-1].name: {"answer": 0, "correct": False}}, {}]):
+        page.evaluate("other => localStorage.setItem('consensus-lab quiz', JSON.stringify(other))", other)
+        page.locator("[data-choice]").first.click()
+        page.get_by_role("button", name="Next").click()
+        assert set(page.evaluate("JSON.parse(localStorage.getItem('consensus-lab quiz'))")) == {question.name, *other}
+
+
 def press(page, text):
     """Tab to the button with the given text and press it."""
     while page.evaluate("document.activeElement.textContent") != text:

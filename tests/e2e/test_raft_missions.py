@@ -98,7 +98,8 @@ def get_two_leaders(page):
 
 def reset(page):
     press(page, "More…")
-    press(page, "Reset missions")
+    page.get_by_role("button", name="Reset missions").dblclick()
+    press(page, "Really reset them?")
 
 
 @every_mission
