@@ -12,7 +12,7 @@ from consensus_book.grading.editor.payload import CheckReply, ProgressReply
 from consensus_book.grading.editor.targets import PLAYGROUND, ExerciseTarget, ListingTarget, PlaygroundTarget, Target
 from consensus_book.grading.submission import SubmissionError
 from consensus_lab import ProtocolError
-from consensus_lab.model.node import is_protocol
+from consensus_lab.model.node import is_protocol, split_arguments
 from consensus_lab.widgets.requests.dispatch import Context, Reply, Request, dispatch, handler
 
 
@@ -32,15 +32,18 @@ def handle_with(request: Request, _context: Context) -> Reply:
     if isinstance(nested, dict) and nested.get("type") == "with":
         raise ProtocolError('"with" requests cannot be nested')
     target = find_target(str(request.get("exercise")))
+    code = read_code(request, "code")
     try:
-        namespace = target.load(read_code(request, "code")).namespace
+        namespace = target.load(code).namespace
     except SubmissionError as error:
         raise ProtocolError(f"{error.headline}. {error.why}") from None
     protocols = [value for value in namespace.values() if is_protocol(value)]
     # The namespace has the starter's classes as well as the reader's. If two have the same name, the lookup uses the
     # later one, so sort the reader's own (for which the key is True) to the end.
     protocols.sort(key=lambda cls: cls.__module__ == namespace["__name__"])
-    return dispatch(nested, Context(protocols, target.properties))
+    if system := target.find_system(code):  # Its classes may have no global name.
+        protocols += [split_arguments(cls)[0] for cls in system.classes]
+    return dispatch(nested, Context(protocols, target.list_fork_properties(code)))
 
 
 def find_target(name: str) -> Target:

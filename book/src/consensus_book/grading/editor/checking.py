@@ -88,10 +88,13 @@ def check_code(target: Target, request: CheckRequest) -> CheckReply | ProgressRe
     _discard_unfinished_searches()
     output = ""
     protocol = None
+    system = None
     try:
         # Even a resumed check loads its code, because its replays need the source.
         output = target.load(submission.code).output
-        protocol = target.find_protocol(submission)
+        system = target.find_system(submission.code)
+        if system is None:
+            protocol = target.find_protocol(submission)
         if paused and request.resume:
             grader, steps = paused
         else:
@@ -122,6 +125,8 @@ def check_code(target: Target, request: CheckRequest) -> CheckReply | ProgressRe
         result["output"] = output
     if protocol:
         result["class_name"] = protocol.__name__
+    if system:
+        result["has_own_system"] = True
     return {"check": result}
 
 

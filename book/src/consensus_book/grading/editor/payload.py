@@ -48,6 +48,7 @@ class CheckResult(TypedDict):
     note: NotRequired[str]  # If the code passed but broke a rule, the headline says where, and this says the rest.
     output: NotRequired[str]  # what the code printed as it loaded
     class_name: NotRequired[str]  # of the protocol that was checked, for code that may define several
+    has_own_system: NotRequired[bool]  # instead, if the playground checked the code's `system` and not the form's
 
 
 class CheckReply(TypedDict):

@@ -8,11 +8,13 @@ import linecache
 from typing import Any
 
 from consensus_book.grading.submission import PROPERTY_FILE, SubmissionError
-from consensus_lab import Property, always, at_most_one, leads_to, never, sometimes
+from consensus_lab import Property, always, at_most_one, every_step, leads_to, never, sometimes
 from consensus_lab.model.errors import format_error
 
 MAX_LENGTH = 1_000  # characters
-CONSTRUCTORS = {function.__name__: function for function in (always, never, sometimes, at_most_one, leads_to)}
+CONSTRUCTORS = {
+    function.__name__: function for function in (always, never, sometimes, at_most_one, leads_to, every_step)
+}
 EXAMPLE = "never(lambda c: len(c.decisions) == 2)"
 
 
