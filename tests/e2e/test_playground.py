@@ -88,13 +88,52 @@ def test_each_template_keeps_its_own_draft(page, harness_url):
     assert [choose(page, title) for title in ("Gossip", "blank slate")] == ["# second", "# first"]
 
 
-def test_choosing_a_template_resets_the_menus(page, harness_url):
+def test_new_template_has_its_own_menus(page, harness_url):
     open_playground(page, harness_url)
     for title, timeouts in ("Paxos", "1"), ("Echo", "0"):
         page.get_by_label("Crashes").select_option(label="1")
         choose(page, title)
         expect(page.get_by_label("Crashes").locator("option:checked")).to_have_text("0")
         expect(page.get_by_label("Timeouts").locator("option:checked")).to_have_text(timeouts)
+
+
+def test_each_draft_keeps_its_menus(page, harness_url):
+    open_playground(page, harness_url)
+    for crashes in "1", "2":
+        choose(page, "Coordinator")
+        page.get_by_label("Crashes").select_option(label=crashes)
+        page.get_by_label("Time limit").select_option(label="5 seconds")
+        choose(page, "Echo")
+        choose(page, "Coordinator")
+        page.reload()
+        check(page)
+        expect(page.locator(".cl-result h4")).to_have_text("Termination is violated")
+        request = page.evaluate("requests[0]")
+        assert (request["system"]["crashes"], request["seconds"]) == (int(crashes), 5)
+
+
+@pytest.mark.parametrize("settings", [{}, {"settings": "x"}, {"settings": {"n": 99, "crashes": [1], "other": 1}}])
+def test_draft_with_missing_or_invalid_settings_has_the_default_ones(page, harness_url, settings):
+    open_playground(page, harness_url)
+    draft = {"text": read_template("coordinator") + "# mine", **settings}
+    page.evaluate("draft => localStorage.setItem('consensus-lab exercise playground', JSON.stringify(draft))", draft)
+    page.reload()
+    check(page)
+    expect(page.locator(".cl-why")).to_contain_text("3 nodes, reliable network, A proposes red, B proposes blue, no")
+    assert download_code(page) == draft["text"]
+
+
+def test_menus_say_when_the_code_has_its_own_system(page, harness_url):
+    open_playground(page, harness_url)
+    code = "from consensus_lab import System\n" + read_template("coordinator")
+    note = page.get_by_text("the menus for nodes and faults don’t apply")
+    for value, is_system in ("System(Coordinator, 2, {0: 1})", True), ("'a word'", False):
+        enter_code(page, f"{code}\nsystem = {value}")
+        check(page)
+        expect(page.locator(".cl-checked-class")).to_contain_text("the system in" if is_system else "the last protocol")
+        expect(note).to_have_count(int(is_system))
+        expect(page.get_by_label("Crashes")).to_be_enabled(enabled=not is_system)
+        expect(page.get_by_label("Time limit")).to_be_enabled()
 
 
 def test_changing_a_setting_marks_the_result_as_out_of_date(page, harness_url):

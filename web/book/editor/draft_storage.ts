@@ -8,7 +8,7 @@
 
 import { batch, signal } from "@preact/signals";
 import { useLayoutEffect } from "preact/hooks";
-import { createStore } from "#lab/shared/store.ts";
+import { createStore, keepValid } from "#lab/shared/store.ts";
 import { useEvent } from "#lab/ui/hooks.ts";
 import type { Template } from "./payload.ts";
 
@@ -22,20 +22,36 @@ const MAX_BACKUPS = 50;
 
 export type TemplateId = Pick<Template, "name">;
 
+/** The playground's menus that differ from its template's, by name. */
+export type Settings = Record<string, string | number>;
+
+export const parseSettings = (stored: unknown): Settings =>
+  keepValid(stored, (value) => typeof value === "string" || typeof value === "number");
+
+export const hasSettings = (settings: Settings) => Object.keys(settings).length > 0;
+
 export interface Saved {
   /** Null if the reader hasn't changed the code. */
   text: string | null;
   /** The playground's custom property. */
   property: string;
+  settings: Settings;
   /** Other versions. The last one is restored first. */
   backups: string[];
   /** The code that last passed the exercise. */
   passed: string | null;
 }
 
-const sanitize = ({ text, property, backups, passed }: Record<string, unknown>): Saved => ({
+const sanitize = ({
+  text,
+  property,
+  settings,
+  backups,
+  passed,
+}: Record<string, unknown>): Saved => ({
   text: typeof text === "string" ? text : null,
   property: typeof property === "string" ? property : "",
+  settings: parseSettings(settings),
   backups: Array.isArray(backups) ? backups.filter((code) => typeof code === "string") : [],
   passed: typeof passed === "string" ? passed : null,
 });

@@ -6,9 +6,9 @@ import { NO_SCROLL } from "#lab/ui/hooks.ts";
 import { Text } from "#lab/ui/text.tsx";
 import { isEdited } from "./drafts.ts";
 import type { ModelProps } from "./model.ts";
+import type { Setting } from "./payload.ts";
+import { TIME_LIMIT } from "./settings.ts";
 import { readInput } from "./spaces.ts";
-
-const TIME_LIMITS = [5, 10, 20, 30]; // seconds
 
 /** The menu of templates or suggested edits, and the playground's custom property. */
 export function TemplateForm({ model }: ModelProps) {
@@ -62,29 +62,33 @@ export function TemplateForm({ model }: ModelProps) {
 }
 
 /** The playground's menus for the system and the time limit. */
-export function SystemForm({ model: { payload, system, seconds } }: ModelProps) {
+export function SystemForm({ model }: ModelProps) {
+  const { menus } = model;
+  const hasOwnSystem = model.hasOwnSystem.value;
+  const renderMenu = (setting: Setting, isDisabled: boolean) => (
+    <label>
+      <Text>{setting.label}</Text>
+      <Select
+        choices={setting.choices}
+        format={(_, i) => setting.labels[i]}
+        value={menus.get(setting)}
+        disabled={isDisabled}
+        onChange={(value) => menus.set(setting, value)}
+      />
+    </label>
+  );
   return (
     <div class="cl-settings" role="group" aria-label="The system">
-      {payload.budgets!.map((setting) => (
-        <label>
-          <Text>{setting.label}</Text>
-          <Select
-            choices={setting.choices}
-            format={(_, i) => setting.labels[i]}
-            value={system.value[setting.name]}
-            onChange={(value) => (system.value = { ...system.value, [setting.name]: value })}
-          />
-        </label>
-      ))}
-      <label>
-        <Text>Time limit</Text>
-        <Select
-          choices={TIME_LIMITS}
-          format={(limit) => `${limit} seconds`}
-          value={seconds.value}
-          onChange={(value) => (seconds.value = value)}
-        />
-      </label>
+      {model.payload.budgets!.map((setting) => renderMenu(setting, hasOwnSystem))}
+      {renderMenu(TIME_LIMIT, false)}
+      {hasOwnSystem && (
+        <p class="cl-own-system">
+          <Text>
+            Your code defines <code translate={false}>system</code>, so the menus for nodes and
+            faults don’t apply. Change it there, or remove it to use them.
+          </Text>
+        </p>
+      )}
     </div>
   );
 }

@@ -15,7 +15,7 @@ import { createStore } from "#lab/shared/store.ts";
 import type { Handle } from "#lab/ui/mount.tsx";
 import type { Notebook, Request } from "#lab/ui/services.ts";
 import type { Ask, Tasks } from "#lab/ui/tasks.ts";
-import { isAnswered, openDraft } from "./drafts.ts";
+import { isAnswered, isEdited, openDraft } from "./drafts.ts";
 import type {
   CheckReply,
   CheckResult,
@@ -23,14 +23,15 @@ import type {
   ProgressReply,
   Template,
 } from "./payload.ts";
+import { createMenus, TIME_LIMIT } from "./settings.ts";
 import { listTracedLines } from "./trace.tsx";
 
 /** "resume" continues the previous check, and "fuzz" continues it with random schedules only. */
 const MODE_LABELS = { check: "Checking", resume: "Searching further", fuzz: "Fuzzing" };
 type Mode = keyof typeof MODE_LABELS;
 
-const PLAYGROUND_SECONDS = 10; // The form can change this.
 const EXERCISE_SECONDS = 30; // A correct solution must pass on slow machines too.
+const SYSTEM_ASSIGNMENT = /^system *(:.*)?=/m;
 
 /** A result, and the code and settings that it is for. */
 export type Checked = CheckResult & { code: string; settings?: string; isSuggested?: boolean };
@@ -76,8 +77,19 @@ async function askStepwise(ask: Ask, request: Request, label: string): Promise<C
 }
 
 /**
+ * Return whether code defines the system to check. Only Python can tell for sure, so its last answer
+ * holds until an assignment to `system` is added or removed.
+ */
+function hasOwnSystem(code: string, checked: Checked | null) {
+  const isAssigned = SYSTEM_ASSIGNMENT.test(code);
+  const hasLoaded = checked?.has_own_system || checked?.class_name;
+  if (!hasLoaded || SYSTEM_ASSIGNMENT.test(checked.code) !== isAssigned) return isAssigned;
+  return !!checked.has_own_system;
+}
+
+/**
  * Create the model. It opens at the template named `start`, or else at the reader's last choice. If
- * the notebook has answers for other templates only, it opens at the first of those.
+ * the notebook has answers for other templates only, it opens at one of those, preferably with code.
  */
 export function createModel(
   payload: ExercisePayload,
@@ -90,15 +102,12 @@ export function createModel(
   const isExercise = !!payload.class_name; // Elsewhere, a pass completes no task.
   const template = signal(templates[0]);
   const draft = computed(() => openDraft(name, template.value, follows, notebook));
-  const defaultSystem = Object.fromEntries(
-    (budgets ?? []).map((setting) => [setting.name, setting.default]),
-  );
-  const system = signal(defaultSystem);
+  const menus = createMenus(template, draft, budgets);
+  const { system } = menus;
   // What a result in the playground depends on besides the code, as text that can be compared.
   const settings = computed(() =>
     budgets ? JSON.stringify([system.value, draft.value.property.value]) : undefined,
   );
-  const seconds = signal(budgets ? PLAYGROUND_SECONDS : EXERCISE_SECONDS);
   const checked = signal<Checked | null>(null);
   const replay = createReplayState(checked);
 
@@ -108,12 +117,12 @@ export function createModel(
     const { result, code } = chosen;
     const isUnchanged = code === draft.peek().text.peek();
     checked.value = result && isUnchanged ? { ...result, code, isSuggested: true } : null;
-    system.value = { ...defaultSystem, ...chosen.system };
   }
   const firstName = start ?? lastChoice.read().name;
   const answered = templates.filter((other) => isAnswered(name, other, notebook));
   const candidates = answered.length ? answered : templates;
-  open(candidates.find(({ name }) => name === firstName) ?? candidates[0]);
+  const withCode = answered.find((other) => isEdited(name, other, notebook));
+  open(candidates.find(({ name }) => name === firstName) ?? withCode ?? candidates[0]);
 
   function createRequest(mode: Mode) {
     const request = {
@@ -124,7 +133,7 @@ export function createModel(
       resume: mode !== "check",
       fuzz_only: mode === "fuzz",
       stepwise: true,
-      seconds: seconds.value,
+      seconds: budgets ? menus.get(TIME_LIMIT) : EXERCISE_SECONDS,
     };
     if (!budgets) return request;
     return { ...request, system: system.value, property: draft.value.property.value };
@@ -136,9 +145,9 @@ export function createModel(
     notebook,
     template,
     draft,
-    system,
-    seconds,
+    menus,
     checked,
+    hasOwnSystem: computed(() => hasOwnSystem(draft.value.text.value, checked.value)),
     /** Whether the code has changed since it was checked. Also true if there is no result. */
     hasNewCode: computed(() => checked.value?.code !== draft.value.text.value),
     /** Whether the playground's system or custom property has changed since the check. */
@@ -149,7 +158,7 @@ export function createModel(
       const shown = replay.position.value;
       return shown ? listTracedLines(shown.run, shown.k, shown.checked.code) : [];
     }),
-    /** Switch to another template and its draft, and reset the system to that template's. */
+    /** Switch to another template and its draft. */
     choose(chosen: Template) {
       tasks.reset();
       batch(() => open(chosen));

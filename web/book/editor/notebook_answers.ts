@@ -12,15 +12,17 @@
 
 import { createStore, isRecord } from "#lab/shared/store.ts";
 import type { Notebook } from "#lab/ui/services.ts";
+import { hasSettings, parseSettings, type Settings } from "./draft_storage.ts";
 
 const METADATA_KEY = "consensus_lab";
 const VERSION = 1;
 
 export interface Answer {
-  /** Missing if the reader has only entered a property. */
+  /** Missing if the reader has only entered a property or changed the settings. */
   code?: string;
   /** The playground's custom property. */
   property?: string;
+  settings?: Settings;
 }
 
 interface Metadata {
@@ -38,16 +40,25 @@ const isReadable = (value: unknown): value is Metadata =>
 const isFromLaterRelease = (value: unknown) =>
   isRecord(value) && Number.isInteger(value.version) && value.version > VERSION;
 
-const isSame = (a?: Answer, b?: Answer) => a?.code === b?.code && a?.property === b?.property;
+/** Saving a notebook sorts its keys, so their order means nothing. */
+const formatSettings = (answer?: Answer) =>
+  JSON.stringify(Object.entries(answer?.settings ?? {}).sort());
+
+const isSame = (a?: Answer, b?: Answer) =>
+  a?.code === b?.code && a?.property === b?.property && formatSettings(a) === formatSettings(b);
 
 /** Return an answer, or nothing if the value is missing or damaged. */
 function parseAnswer(value: unknown): Answer | undefined {
   if (!isRecord(value)) return;
   const { code, property } = value;
   if ([code, property].some((text) => text !== undefined && typeof text !== "string")) return;
-  if (code === undefined && !property) return;
-  // The editor would take other line endings for an edit.
-  return { code: code?.replace(/\r\n?/g, "\n"), property: property || undefined };
+  const settings = parseSettings(value.settings);
+  if (code === undefined && !property && !hasSettings(settings)) return;
+  return {
+    code: code?.replace(/\r\n?/g, "\n"), // The editor would take other line endings for an edit.
+    property: property || undefined,
+    settings: hasSettings(settings) ? settings : undefined,
+  };
 }
 
 const findAnswer = (metadata: unknown, name: string) =>

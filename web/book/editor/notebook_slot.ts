@@ -37,7 +37,8 @@ export function openNotebookSlot(notebook: Notebook, name: string, template: Tem
     const draft = browser.current.value;
     const answer = recovered ?? stored;
     if (!answer) return draft;
-    let shown = { ...draft, text: answer.code ?? null, property: answer.property ?? "" };
+    const { code = null, property = "", settings = {} } = answer;
+    let shown = { ...draft, text: code, property, settings };
     for (const text of [draft.text, stored?.code ?? null])
       if (text !== shown.text) shown = backUp(shown, { ...shown, text });
     return shown;
@@ -50,15 +51,16 @@ export function openNotebookSlot(notebook: Notebook, name: string, template: Tem
     return text === null || text === stored.code ? "notebook" : "both";
   });
 
-  /** Put some code in the notebook, with the property that is on screen. */
-  function store(code: string | null, property = current.peek().property) {
-    answers.store(answerName, { code: code ?? undefined, property });
+  /** Put some code in the notebook, with the property and the settings that are on screen. */
+  function store(code: string | null, { property, settings } = current.peek()) {
+    answers.store(answerName, { code: code ?? undefined, property, settings });
   }
   function save(changes: Partial<Saved>) {
-    const { text, property } = { ...current.peek(), ...changes };
+    const changed = { ...current.peek(), ...changes };
+    const isEdit = ["text", "property", "settings"].some((field) => field in changes);
     batch(() => {
       browser.save(changes);
-      if ("text" in changes || "property" in changes) store(text, property);
+      if (isEdit) store(changed.text, changed);
     });
   }
   // The notebook has the code, even if the browser can't save it.

@@ -46,18 +46,18 @@ export interface Template {
   about?: string;
   code: string;
   /** Values for the form. */
-  system?: Record<string, unknown>;
+  system?: Record<string, string | number>;
   /** The recorded result of checking `code`. */
   result?: CheckResult;
 }
 
 /** A menu of the playground's form. */
-interface Setting {
+export interface Setting {
   name: string;
   label: string;
-  choices: unknown[];
+  choices: (string | number)[];
   labels: string[];
-  default: unknown;
+  default: string | number;
 }
 
 export type Status = "holds" | "violated" | "inconclusive";
@@ -84,6 +84,8 @@ export interface CheckResult {
   output?: string;
   /** The protocol that was checked, for code that may define several. */
   class_name?: string;
+  /** Instead of `class_name`, if the playground checked the code's `system` and not the form's. */
+  has_own_system?: boolean;
 }
 
 /** The runs that a result replays. */

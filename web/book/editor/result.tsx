@@ -86,6 +86,13 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
           </Text>
         </p>
       )}
+      {checked.has_own_system && (
+        <p class="cl-checked-class">
+          <Text>
+            Checked the <code translate={false}>system</code> in your code.
+          </Text>
+        </p>
+      )}
       {output && (
         <div class="cl-output">
           <Text>Your code printed:</Text>
