@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { chooseMoments, listCaptions } from "../lab/player/stops.ts";
+import { countEarlierMoments } from "../lab/figure/links.ts";
+import { chooseMoments, chooseMomentsAfterFork, listCaptions } from "../lab/player/stops.ts";
 
 const steps = [
   { kind: "crash", caption: "A crashes." },
@@ -21,4 +22,26 @@ test("a fork keeps the faults of the caption that it replaces", () => {
     chosen.map(({ text }) => text),
     ["The run starts here.", "A crashes.", "B crashes.", "The partition heals. B restarts."],
   );
+});
+
+/* Return a run in which the reader chose some steps, and which was simulated from step 3. */
+const createFork = (...chosen) => ({
+  steps: steps.map((step, i) => (chosen.includes(i + 1) ? { ...step, by: "reader" } : step)),
+  stepCount: 5,
+  moments: [[5, "The end."]],
+  fork: { step: 3 },
+});
+
+test("a figure has a step for each of the reader's moves, even before the last fork", () => {
+  const listMoments = (run) => chooseMomentsAfterFork(run).map(({ k }) => k);
+  assert.deepEqual(listMoments(createFork()), [4, 5]);
+  assert.deepEqual(listMoments(createFork(3)), [3, 4, 5]);
+  assert.deepEqual(listMoments(createFork(1, 3)), [1, 3, 4, 5]);
+});
+
+test("a link's first step is the one after the fork", () => {
+  for (const value of [createFork(), createFork(3), createFork(1, 3)]) {
+    const index = countEarlierMoments({ run: { value }, isRecorded: false });
+    assert.equal(chooseMomentsAfterFork(value)[index].k, 4);
+  }
 });

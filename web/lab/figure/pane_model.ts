@@ -25,7 +25,7 @@
 
 import { computed, type ReadonlySignal } from "@preact/signals";
 import type { Session } from "../player/session.ts";
-import { chooseMoments, getTime, listStories, placeOnDiagram } from "../player/stops.ts";
+import { chooseMomentsAfterFork, getTime, listStories, placeOnDiagram } from "../player/stops.ts";
 import type { Run } from "../scene/run.ts";
 import { getStep, planTiming, type Timing } from "../scene/timing.ts";
 import type { KeyMoment, Stop } from "../scene/types.ts";
@@ -118,15 +118,6 @@ export function createPaneModel(options: PaneOptions): PaneModel {
 function getMomentBefore(first: KeyMoment): KeyMoment {
   const k = first.focus?.since ?? Math.max(first.k - 1, 0);
   return { k, focus: { nodes: [], messages: [], fields: [], since: k } };
-}
-
-/**
- * Return the key moments of a run that has no narration. For a fork, leave out those in the steps
- * that it shares with its parent, but keep the last step so that there is always a moment.
- */
-function chooseMomentsAfterFork(run: Run) {
-  const lastSharedStep = run.fork?.step ?? -1;
-  return chooseMoments(run).filter(({ k }) => k > lastSharedStep || k === run.stepCount);
 }
 
 /** Give each moment that has no caption the short caption of its step. */
