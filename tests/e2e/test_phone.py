@@ -7,7 +7,7 @@ from consensus_book.chapters.replication.raft_bugs import VotesBlindly
 from consensus_book.chapters.replication.raft_scenarios import SCENARIOS
 from consensus_lab.protocols.raft.history import with_history
 from consensus_lab.widgets import Figure
-from tests.browser import SETTLE, load_page, scroll_to_widget, sweep
+from tests.browser import SETTLE, load_page, scroll_to_widget, slow, sweep
 from tests.e2e.legibility import list_pages
 from tests.house_style import TITLE
 
@@ -168,3 +168,17 @@ def test_long_caption_of_a_counterexample_scrolls(show):
         expect(caption).not_to_contain_text("is violated")
         page.keyboard.press("ArrowRight")
         expect(caption).to_contain_text("is violated")
+
+
+@pytest.mark.parametrize("screen", [{"width": 844, "height": 390}, slow({"width": 932, "height": 340})], ids=str)
+def test_explore_shows_the_whole_cluster_on_a_phone_on_its_side(open_page, screen):
+    page = open_page("05_replication.html", screen)
+    for figure in page.locator("[data-widget=figure]").all():
+        scroll_to_widget(figure)
+        figure.get_by_role("button", name="Explore").click()
+        for part in ".cl-main .cl-picture > svg", ".cl-narration", ".cl-transport":
+            page.wait_for_function(IS_UNCOVERED, arg=f".cl-explorer {part}")
+        page.get_by_role("tab", name="What if").click()
+        page.wait_for_function(IS_UNCOVERED, arg=".cl-explorer .cl-main .cl-picture > svg")
+        page.get_by_role("button", name="Back to the text").click()
+        expect(page.locator(".cl-explorer")).to_have_count(0)

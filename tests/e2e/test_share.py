@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 
 from consensus_lab import Deliver, Run, System, simulate
 from consensus_lab.protocols import MajorityVote, TieBreakVote
-from consensus_lab.widgets import Stage
+from consensus_lab.widgets import Figure, Stage
 from consensus_lab.widgets.requests.dispatch import handle_request
 from tests.e2e.harness import PYTHON
 from tests.e2e.sharing import (
@@ -16,6 +16,7 @@ from tests.e2e.sharing import (
     encode_link,
     expect_branch,
     expect_step,
+    explore,
     follow_link,
     go_to,
     list_branches,
@@ -110,6 +111,22 @@ def test_caption_points_to_the_tab_only_while_it_is_closed(stage):
         expect(caption).to_contain_text("To go on, open the What if tab.")
         open_tab(page, "What if")
         expect(caption).not_to_contain_text("To go on")
+
+
+def test_inspector_leaves_the_tabs_uncovered(show):
+    page = show(Figure(simulate(System(MajorityVote, 3, {0: "red"}))), width=1280, height=800, reduced_motion="reduce")
+    stage = explore(page)
+    is_clear = """() => [...document.querySelectorAll("[role=tab]")].every(tab => {
+        const { left, right, top, bottom } = tab.getBoundingClientRect();
+        return tab.contains(document.elementFromPoint((left + right) / 2, (top + bottom) / 2));
+    })"""
+    for tab, pane in ("Events", ".cl-main"), ("Diagram", "[role=tabpanel]"):
+        open_tab(page, tab)
+        for node in range(3):
+            stage.locator(f"{pane} :is([data-node='{node}'], [data-at='{node}'])").first.dispatch_event("click")
+            expect(page.locator(".cl-inspector")).to_have_attribute("style", re.compile("left"))
+            assert page.evaluate(is_clear)
+            page.keyboard.press("Escape")
 
 
 def test_list_works_with_the_keyboard(stage):

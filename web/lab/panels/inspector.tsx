@@ -145,18 +145,20 @@ interface Props {
   tasks: Tasks;
   /** Return the element to open beside. */
   anchor(): Element | null;
+  /** Return an element to leave uncovered. */
+  avoid?(): Element | null | undefined;
   onMove(move: EventRequest): void;
   onClose(): void;
 }
 
 export function Inspector(props: Props) {
-  const { run, k, target, tasks, anchor, onClose } = props;
+  const { run, k, target, tasks, anchor, avoid, onClose } = props;
   const { glyph, title, subtitle, rows, actions } =
     target.msg === undefined
       ? inspectNode(run, k, target.node)
       : inspectMessage(run, k, target.msg);
   return (
-    <Popup class="cl-inspector" label="Inspector" anchor={anchor} onClose={onClose}>
+    <Popup class="cl-inspector" label="Inspector" anchor={anchor} avoid={avoid} onClose={onClose}>
       <header>
         {glyph}
         <b class="t" title={title}>

@@ -1,6 +1,14 @@
 /* The one popup. It is in the browser's top layer, where nothing can clip or cover it. */
 
-import { autoUpdate, computePosition, flip, limitShift, offset, shift } from "@floating-ui/dom";
+import {
+  autoUpdate,
+  computePosition,
+  type Coords,
+  flip,
+  limitShift,
+  offset,
+  shift,
+} from "@floating-ui/dom";
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { classes } from "../shared/values.ts";
@@ -8,6 +16,8 @@ import { findFocused, NO_SCROLL, useEvent, useLatest } from "./hooks.ts";
 import { findWidget, isVSCode } from "./notebooks.ts";
 
 const MARGIN = 8; // pixels from the anchor and from the edges of the window
+
+const SIDES = ["right", "right-start", "left", "bottom", "top"] as const; // in order of preference
 
 /** Keep a popup inside the window or, in VS Code, inside its widget, since cells would cover it. */
 function createMiddleware(popup: Element) {
@@ -19,9 +29,18 @@ function createMiddleware(popup: Element) {
   ];
 }
 
+/** Return whether a popup would cover any of an element, if it were at a point of the window. */
+function wouldCover(popup: HTMLElement, { x, y }: Coords, element?: Element | null) {
+  if (!element) return false;
+  const { left, right, top, bottom } = element.getBoundingClientRect();
+  return x < right && x + popup.offsetWidth > left && y < bottom && y + popup.offsetHeight > top;
+}
+
 interface Props {
   /** Return the element to appear beside. It is a function because pictures replace their parts. */
   anchor(): Element | null | undefined;
+  /** Return an element to leave uncovered, if any side of the anchor allows that. */
+  avoid?(): Element | null | undefined;
   label: string;
   class?: string;
   /** Called on Escape, and on a press outside the popup. */
@@ -48,8 +67,13 @@ export function Popup(props: Props) {
     };
     const middleware = createMiddleware(popup);
     async function place() {
-      const options = { strategy: "fixed", placement: "right", middleware } as const;
-      const { x, y } = await computePosition(reference, popup, options);
+      const positions = await Promise.all(
+        SIDES.map((placement) =>
+          computePosition(reference, popup, { strategy: "fixed", placement, middleware }),
+        ),
+      );
+      const avoided = latest.current.avoid?.();
+      const { x, y } = positions.find((at) => !wouldCover(popup, at, avoided)) ?? positions[0];
       Object.assign(popup.style, { left: `${x}px`, top: `${y}px` });
     }
     popup.showPopover?.(); // Safari 16 has no top layer for popups.
