@@ -68,6 +68,11 @@ def count_words(text: str) -> int:
     return len(text.split())
 
 
+def format_float(number: float) -> str:
+    """Round a number to six decimal places, or to six significant digits if it is less than one."""
+    return str(round(number, 6) if abs(number) >= 1 else float(f"{number:.6g}"))
+
+
 def abbreviate(text: str) -> str:
     """Replace a long value label with "it"; the color swatch next to it identifies the value."""
     return text if len(text) <= MAX_SHORT_LABEL else "it"
