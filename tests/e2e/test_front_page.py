@@ -112,3 +112,11 @@ def test_vote_plays_once_and_crashes_without_python(site, new_page, width, heigh
 @pytest.mark.parametrize(("width", "height"), [(1366, 630), (360, 640)])
 def test_first_screen_plays_in_a_short_window(site, new_page, width, height):
     open_with_paused_clock(new_page(width=width, height=height), site)
+
+
+@pytest.mark.parametrize("scheme", ["light", "dark"])
+def test_each_card_has_one_picture_without_javascript(site, new_page, scheme):
+    page = new_page(java_script_enabled=False, color_scheme=scheme)
+    page.goto(f"{site}/book/00_intro.html")
+    cards = page.locator(".cl-thumbnail").all()
+    assert {card.locator("img:visible").count() for card in cards} == {1}

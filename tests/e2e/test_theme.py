@@ -193,3 +193,21 @@ def test_sidebar_expands_chapters_playgrounds_and_current_part(name, current, bo
     expanded = soup.select("li.toctree-l0 > details[open] > summary")
     assert [summary.get_text(strip=True) for summary in expanded] == ["Chapters", "Playgrounds", *current]
     assert soup.select_one("li.toctree-l1 > details[open] a[href$='05a_raft_rules.html']")
+
+
+def test_each_menu_in_the_header_shows_the_keyboard_focus(site, page):
+    load_page(page, f"{site}/book/02_voting.html")
+    page.keyboard.press("Tab")
+    buttons = page.locator(".bd-header-article .dropdown-toggle").all()
+    assert buttons
+    for button in buttons:
+        button.focus()
+        assert button.evaluate("button => getComputedStyle(button).outlineStyle") == "solid"
+
+
+def test_search_puts_no_boxes_behind_a_figure_s_labels(site, page):
+    load_page(page, f"{site}/book/00_intro.html")
+    page.locator(".cl-picture text").first.wait_for(state="attached")
+    page.evaluate("localStorage.sphinx_highlight_terms = 'a'; SphinxHighlight.highlightSearchWords()")
+    page.locator(".cl-picture rect.highlighted").first.wait_for(state="attached")
+    assert page.locator(".cl-picture rect.highlighted:visible").count() == 0

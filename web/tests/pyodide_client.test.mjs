@@ -211,3 +211,11 @@ test("an already canceled request starts no worker", async () => {
   );
   assert.equal(workers.length, 0);
 });
+
+test("a browser without WebAssembly is told so, and downloads nothing", async (t) => {
+  const { WebAssembly } = globalThis;
+  t.after(() => (globalThis.WebAssembly = WebAssembly));
+  delete globalThis.WebAssembly;
+  assert.match(await outcome(request({ type: 1 })), /needs WebAssembly/);
+  assert.equal(workers.length, 0);
+});

@@ -19,6 +19,8 @@ const DOWNLOAD_TIMEOUT_MS = 30_000; // without any data
 const STARTUP_TIMEOUT_MS = 120_000; // from the end of the download
 const ERRORS = {
   file: "Python can't start on a file:// page. Serve the folder with: python -m http.server",
+  noWebAssembly:
+    "Python needs WebAssembly, which is off in this browser. Allow it for this site, or use another browser.",
   downloadTimeout: "The download of Python has stalled. Check your connection and try again.",
   startupTimeout: `Python did not start within ${STARTUP_TIMEOUT_MS / 60_000} minutes. You can still play the recorded run.`,
   requestTimeout: `This took more than ${REQUEST_TIMEOUT_MS / 1000} seconds, so it was stopped.`,
@@ -56,6 +58,7 @@ export class PyodideClient {
   request: SendRequest = (data, { signal, progress, source = "" } = {}) =>
     new Promise<any>((resolve, reject) => {
       if (location.protocol === "file:") throw new Error(ERRORS.file);
+      if (typeof WebAssembly === "undefined") throw new Error(ERRORS.noWebAssembly);
       if (signal?.aborted) throw new Error("Canceled.");
       this.#lastId++;
       const message = { id: this.#lastId, text: JSON.stringify(data), source };
