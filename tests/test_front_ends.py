@@ -82,10 +82,10 @@ def test_notebook_shows_report_first(graph, monkeypatch):
 
 
 @every_row
-def test_page(row, graph):
-    answer = handle_check({"exercise": "playground", "code": row.source, "system": {"n": 2, **row.options}}, None)[
-        "check"
-    ]
+@pytest.mark.parametrize("ending", ["", "del system"], ids=["own system", "form"])
+def test_page(row, graph, ending):
+    request = {"exercise": "playground", "code": f"{row.source}\n{ending}", "system": {"n": 2, **row.options}}
+    answer = handle_check(request, None)["check"]
     assert (answer["kind"], answer["headline"]) == (OUTCOME_KINDS[row.status], graph.results.headline)
     if row.name:
         # From the name of an argument onward, the page has its own advice, which names a menu.

@@ -37,7 +37,8 @@ def blame_properties(properties: Sequence[Property]) -> Generator[None]:
 def explain_missing_propose(outcome: Outcome, system: System) -> Outcome:
     """Say that the protocol has no ``propose`` if it needs one, and make that an error if nothing can happen."""
     classes = list(dict.fromkeys(system.classes))
-    if outcome.kind == "error" or any(map(handles_proposals, classes)):
+    has_raised = "Assertion" in outcome.results.counterexamples
+    if has_raised or any(map(handles_proposals, classes)):
         return outcome
     names = [name for cls in classes for name in dir(cls) if callable(getattr(cls, name)) and not hasattr(Node, name)]
     misspellings = get_close_matches("propose", names, n=1, cutoff=0.7)
