@@ -7,7 +7,7 @@ import pytest
 from playwright.sync_api import expect
 
 from consensus_lab import Deliver, Run, System, simulate
-from consensus_lab.protocols import MajorityVote, TieBreakVote
+from consensus_lab.protocols import MajorityVote, Paxos, TieBreakVote
 from consensus_lab.widgets import Figure, Stage
 from consensus_lab.widgets.requests.dispatch import handle_request
 from tests.e2e.harness import PYTHON
@@ -114,19 +114,17 @@ def test_caption_points_to_the_tab_only_while_it_is_closed(stage):
 
 
 def test_inspector_leaves_the_tabs_uncovered(show):
-    page = show(Figure(simulate(System(MajorityVote, 3, {0: "red"}))), width=1280, height=800, reduced_motion="reduce")
+    run = simulate(System(Paxos, 3, {0: "red"}))  # Its nodes have many fields, so the inspector is tall.
+    page = show(Figure(run), width=1280, height=640, reduced_motion="reduce")
     stage = explore(page)
-    is_clear = """() => [...document.querySelectorAll("[role=tab]")].every(tab => {
-        const { left, right, top, bottom } = tab.getBoundingClientRect();
-        return tab.contains(document.elementFromPoint((left + right) / 2, (top + bottom) / 2));
-    })"""
-    for tab, pane in ("Events", ".cl-main"), ("Diagram", "[role=tabpanel]"):
-        open_tab(page, tab)
-        for node in range(3):
-            stage.locator(f"{pane} :is([data-node='{node}'], [data-at='{node}'])").first.dispatch_event("click")
-            expect(page.locator(".cl-inspector")).to_have_attribute("style", re.compile("left"))
-            assert page.evaluate(is_clear)
-            page.keyboard.press("Escape")
+    tabs = stage.get_by_role("tablist").bounding_box()
+    inspector = page.locator(".cl-inspector")
+    for node in range(3):
+        stage.locator(f".cl-main [data-node='{node}']").first.click()
+        expect(inspector).to_have_attribute("style", re.compile("left"))
+        box = inspector.bounding_box()
+        assert box["x"] + box["width"] <= tabs["x"] or box["y"] >= tabs["y"] + tabs["height"]
+        page.keyboard.press("Escape")
 
 
 def test_list_works_with_the_keyboard(stage):
