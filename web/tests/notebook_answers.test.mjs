@@ -25,7 +25,11 @@ function open(metadata, path = "a.ipynb") {
     () => {},
   );
   const write = (written = metadata) => listeners.write({ consensus_lab: written });
-  return { ...answers, write, getMetadata: () => metadata };
+  function revert(file) {
+    metadata = file;
+    listeners.change("consensus_lab");
+  }
+  return { ...answers, write, revert, getMetadata: () => metadata };
 }
 
 const encode = (code) => ({ version: 1, answers: { task: { code } } });
@@ -48,6 +52,14 @@ test("an edit during a write is recovered on top of what was written", () => {
   assert.equal(recover("written"), "later");
   notebook.write();
   assert.equal(recover("written"), undefined);
+});
+
+test("an edit that was reverted is not recovered", () => {
+  clearStorage();
+  const notebook = open(encode("stored"));
+  notebook.store("task", { code: "unwanted" });
+  notebook.revert(encode("stored"));
+  assert.equal(recover("stored"), undefined);
 });
 
 test("damaged metadata is ignored, and stays in the file when an answer is stored", () => {

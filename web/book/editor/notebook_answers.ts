@@ -116,6 +116,7 @@ function createAnswers(notebook: Notebook, onChange: () => void) {
   notebook.onMetadataChange((key) => {
     if (key !== METADATA_KEY || isStoring) return;
     inFile = readMetadata(); // The file has been read again.
+    for (const name of [...edited, ...recovered.keys()]) rememberUnsaved(name); // Forget them.
     edited.clear();
     recovered.clear();
     onChange();
