@@ -1,18 +1,16 @@
 """The page that the grading command saves for a student."""
 
-from pathlib import PurePosixPath
-
 from playwright.sync_api import expect
 
 from consensus_book.exercises import CATALOG
-from consensus_book.grade.report import save_page
+from consensus_book.grade.pages import save_page
 from tests.book_package.grading.answers import check_code
 
 
 def open_page(page, folder, code):
     result = check_code(code, "off_by_one")
-    name = save_page(folder, PurePosixPath("ada.html"), "ada.py", result)
-    page.goto((folder / name).as_uri())
+    save_page(folder / "ada.html", "ada.py", result)
+    page.goto((folder / "ada.html").as_uri())
     expect(page.get_by_role("heading")).to_have_text(result["headline"])
     return result
 

@@ -1,7 +1,16 @@
-"""Grade homework: ``python -m consensus_book.grade EXERCISE SUBMISSIONS``.
+"""Grade homework: ``python -m consensus_book.grade EXERCISES SUBMISSIONS``.
 
-`submissions` reads what the students handed in, `workers` sends each answer to the editor's own grader, in a new
-process with a time limit, and `report` writes a table, a CSV file, and a page with the hint and replay of each failure.
+Three rules shape this package: a student gets the verdict that they saw, no grade is ever lost, and a problem set is
+one command. In reading order:
+
+- `references`: finds the exercises that the command line names.
+- `files`: lists what was handed in, without reading it. `submissions` says whose each file is.
+- `answers`: reads one file. `cells` works out which of a notebook's cells have to run.
+- `marking`: chooses what to grade in each file, and `workers` runs that in a new process with a time limit.
+- `checking`: what that process does with one of the `jobs`. `imports`, `installers` and `shell` set it up.
+- `results`: what comes of it. `report` collects those, and `pages` saves the hint and the replay of a failure.
+- `grades`: merges the results into an exercise's ``grades.csv``, and `gradebook` sums those up by student. Both keep
+  what a teacher has added, and `tables` reads and writes them.
 
 This runs the students' code with your permissions. There is no sandbox.
 """

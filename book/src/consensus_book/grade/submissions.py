@@ -1,172 +1,140 @@
-"""Read what students have handed in: a file, a folder or a zip file.
+"""Give each file that was handed in its name, its student and the other files that it may import.
 
-Every file and every empty folder becomes a `Submission`, which has either an `Answer` or the reason why there is none.
-A zip file is read in memory, so the names in it are never used to write anything.
+A *source* is the folder, zip file or single file on the command line. A file's name is its path within the source, and
+a student is a folder or a file at the top of it. Sources that were graded before affect both, so that grading a part of
+one again updates the same rows.
 """
 
-import json
 import re
-from collections.abc import Callable, Iterable
-from functools import partial
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+from contextlib import ExitStack
 from pathlib import Path, PurePosixPath
-from typing import IO, Literal, NamedTuple, TypedDict
-from zipfile import ZipFile
+from typing import NamedTuple
 
-from consensus_lab.model.errors import format_error
+from consensus_book.grade.files import Entry, describe_file, is_collection, list_files
+from consensus_book.grade.tables import to_cell
 
-MAX_FILE_SIZE = 50 * 2**20  # bytes; a notebook includes its outputs
-HIDDEN = (".", "__pycache__", "__MACOSX")  # prefixes of the names that tools leave behind
-# The line with which the editor tells students to end a cell, and a line that only IPython can run.
-CHECK_LINE = re.compile(r"""^(?![#\s]).*?\bCATALOG\[["'](?P<exercise>.+?)["']\]\.check\(\s*(?P<name>\w+).*""", re.M)
-MAGIC_LINE = re.compile(r"^[%!].*", re.M)
+HANDOUTS = ("challenges", "homework")  # the notebooks that the book and its teaching guide have students hand in
 
 
-class Answer(NamedTuple):
-    """The code to grade."""
+class Origin(NamedTuple):
+    """Where the file in a row came from."""
 
-    code: str
-    class_name: str | None = None  # the protocol that a notebook checks; by default, the last one in the code
-
-
-class NoResult(TypedDict):
-    """Why a submission has no `CheckResult`. The result panel can show this too."""
-
-    kind: Literal["timeout", "crash", "grader_error", "unreadable", "not_graded"]
-    headline: str
-    why: str
+    name: str  # as a table shows it
+    student: str  # as a table shows it; that of a folder ends with a slash
+    source: Path | None  # None if the row doesn't say
+    is_single: bool  # whether `source` is the file itself
 
 
 class Submission(NamedTuple):
-    """A file or an empty folder, with its path within what was handed in."""
+    """A file or an empty folder."""
 
-    name: PurePosixPath
-    contents: Answer | NoResult
-
-
-class _Entry(NamedTuple):
-    name: PurePosixPath
-    open: Callable[[], IO[bytes]] | None  # None for a folder
+    origin: Origin
+    file: Entry  # named by its path within the student's own folder
+    own_files: list[Entry]  # likewise, and including `file`
 
 
-def is_collection(path: Path) -> bool:
-    """Return whether a path has the work of a whole class, as opposed to one submission."""
-    return path.is_dir() or path.suffix.lower() == ".zip"
-
-
-def read_submissions(path: Path, exercise: str, output: Path) -> list[Submission]:
-    """Read a file, or everything in a folder or a zip file, except for hidden files and the `output` folder.
-
-    Raises
-    ------
-    OSError, zipfile.BadZipFile
-        If `path` itself can't be opened.
-    """
-    if path.is_dir():
-        return _read_entries(_list_folder(path, output), exercise)
+def find_submissions(
+    path: Path, earlier: Sequence[Origin], exercises: Collection[str], excluded: Collection[Path], cleanup: ExitStack
+) -> list[Submission]:
+    """List a source. `earlier` are the rows so far, and `exercises` the names that Download may have given a file."""
+    path = path.parent.resolve() / path.name if path.is_file() else path.resolve()
+    if folder := _find_graded_folder(path, earlier):
+        part = to_cell(path.relative_to(folder).as_posix())
+        everything = _assign_students(folder, list_files(folder, excluded, cleanup), earlier, exercises)
+        submissions = [each for each in everything if PurePosixPath(each.origin.name).is_relative_to(part)]
+        if submissions:
+            return submissions
     if is_collection(path):
-        with ZipFile(path) as archive:
-            return _read_entries(_list_archive(archive), exercise)
-    entry = _Entry(PurePosixPath(path.name), partial(_open_file, path))
-    return [Submission(entry.name, _read_entry(entry, exercise))]
+        return _assign_students(path, list_files(path, excluded, cleanup), earlier, exercises)
+    file = describe_file(path, PurePosixPath(path.name))
+    return [Submission(_name_single_file(path, earlier, exercises), file, [file, *_list_modules_beside(path)])]
 
 
-def _list_folder(folder: Path, output: Path) -> list[_Entry]:
-    entries = []
-    for path in folder.rglob("*"):
-        is_searched = path.is_dir() and not path.is_symlink()  # `rglob` lists the files in such a folder too.
-        opener = None if is_searched else partial(_open_file, path)
-        entries.append(_Entry(PurePosixPath(path.relative_to(folder).as_posix()), opener))
-    if folder.resolve() not in output.resolve().parents:
-        return entries
-    results = PurePosixPath(output.resolve().relative_to(folder.resolve()).as_posix())
-    return [entry for entry in entries if not (entry.name.is_relative_to(results) or entry.name in results.parents)]
+def _find_graded_folder(path: Path, earlier: Sequence[Origin]) -> Path | None:
+    """Return the folder that was graded before, if `path` is one of its files or one of its several students."""
+    students = defaultdict(set)
+    for origin in earlier:
+        students[origin.source].add(origin.student)
+    if not is_collection(path):
+        return next((folder for folder in path.parents if folder in students), None)
+    return path.parent if path not in students and len(students[path.parent]) > 1 else None
 
 
-def _open_file(path: Path) -> IO[bytes]:
-    if not path.is_file():  # Opening a pipe would wait forever.
-        raise OSError("it isn't a regular file")
-    return path.open("rb")
+def _assign_students(
+    source: Path, entries: list[Entry], earlier: Sequence[Origin], exercises: Collection[str]
+) -> list[Submission]:
+    wrapper = _find_wrapper(entries, earlier) if source.is_file() else PurePosixPath()
+    names = [entry.name.relative_to(wrapper) for entry in entries]
+    code = [name for name, entry in zip(names, entries) if entry.is_code]
+    # Files whose names don't tell students apart, with nothing else beside them, are the work of one student.
+    is_one_student = bool(code) and all(len(name.parts) == 1 and name.stem in (*exercises, *HANDOUTS) for name in code)
+    submissions = []
+    own_files = defaultdict(list)
+    for name, entry in zip(names, entries):
+        top, *rest = name.parts
+        if is_one_student:
+            student, own_name = f"{wrapper.name or source.name}/", name
+        elif rest:
+            student, own_name = f"{top}/", PurePosixPath(*rest)
+        else:
+            student, own_name = top if callable(entry.contents) else f"{top}/", name
+        file = entry._replace(name=own_name)
+        own_files[student].append(file)
+        origin = Origin(to_cell(entry.name.as_posix()), to_cell(student), source, is_single=False)
+        submissions.append(Submission(origin, file, own_files[student]))
+    return submissions
 
 
-def _list_archive(archive: ZipFile) -> list[_Entry]:
-    entries = []
-    for member in archive.infolist():
-        path = member.filename.replace("\\", "/")
-        parts = [part for part in path.split("/") if part not in ("", ".", "..")]
-        if parts:
-            opener = None if path.endswith("/") else partial(archive.open, member)
-            entries.append(_Entry(PurePosixPath(*parts), opener))
-    return entries
+def _find_wrapper(entries: list[Entry], earlier: Sequence[Origin]) -> PurePosixPath:
+    """Return the folder that holds everything in a zip file, unless there is none or it is a student's."""
+    tops = {entry.name.parts[0] for entry in entries}
+    if len(tops) != 1 or any(len(entry.name.parts) == 1 for entry in entries):
+        return PurePosixPath()
+    [top] = tops
+    is_student = any(origin.source and origin.student == to_cell(f"{top}/") for origin in earlier)
+    is_students_zip = top.lower().endswith(".zip")
+    return PurePosixPath() if is_student or is_students_zip else PurePosixPath(top)
 
 
-def _read_entries(entries: Iterable[_Entry], exercise: str) -> list[Submission]:
-    entries = sorted(entries, key=lambda entry: entry.name)
-    visible = [entry for entry in entries if not _is_hidden(entry.name)]
-    # A zip file needn't list its folders, so also take those that its files imply.
-    folders = {entry.name for entry in visible if entry.open is None}
-    folders |= {parent for entry in entries for parent in entry.name.parents[:-1] if not _is_hidden(parent)}
-    files = [entry for entry in visible if entry.open is not None]
-    occupied = {parent for name in (*folders, *(entry.name for entry in files)) for parent in name.parents}
-
-    submissions = [Submission(entry.name, _read_entry(entry, exercise)) for entry in files]
-    for folder in folders - occupied:
-        submissions.append(Submission(folder, _skip("Empty folder", "Nothing was handed in.")))
-    return sorted(submissions, key=lambda submission: submission.name)
-
-
-def _is_hidden(name: PurePosixPath) -> bool:
-    return any(part.startswith(HIDDEN) for part in name.parts)
-
-
-def _read_entry(entry: _Entry, exercise: str) -> Answer | NoResult:
-    assert entry.open is not None, "a folder has no contents"
-    suffix = entry.name.suffix.lower()
-    if suffix not in (".py", ".ipynb"):
-        fix = "Unpack it" if suffix == ".zip" else "If it is Python code, rename it"
-        return _skip("Not a .py or .ipynb file", f"Only those are graded. {fix}, and grade it again.")
-    try:
-        with entry.open() as file:
-            data = file.read(MAX_FILE_SIZE + 1)
-    except Exception as error:  # A damaged or encrypted zip file raises many kinds.
-        return _refuse("The file can't be opened", f"{format_error(error)}.")
-    if len(data) > MAX_FILE_SIZE:
-        return _refuse("The file is too large", f"The limit is {MAX_FILE_SIZE // 2**20} MB.")
-    try:
-        text = data.decode("utf-8-sig")
-    except UnicodeDecodeError as error:
-        why = f"The file must be UTF-8 text, but byte {error.start} isn't. Download it from the editor again."
-        return _refuse("Not UTF-8", why)
-    if suffix == ".ipynb":
-        return _read_notebook(text, exercise)
-    return Answer(text.replace("\r\n", "\n"))
+def _name_single_file(path: Path, earlier: Sequence[Origin], exercises: Collection[str]) -> Origin:
+    """Name a file by as much of its path as it takes to tell it from the other rows."""
+    for origin in earlier:
+        if origin.source == path:
+            return origin
+    _, *parts = path.parts
+    needs_folder = _needs_folder(path, earlier, exercises)
+    namesake = None
+    for length in range(2 if needs_folder and path.parent != Path.cwd() else 1, len(parts) + 1):
+        name = to_cell("/".join(parts[-length:]))
+        same = next((origin for origin in earlier if origin.name == name), None)
+        if same and same.source is None:  # Its source isn't known, so it may be this very file.
+            return same._replace(source=path, is_single=True)
+        if same and not same.is_single:
+            namesake = namesake or same.student
+        if not any(f"/{origin.name}".endswith(f"/{name}") for origin in earlier):
+            break
+    else:
+        name = to_cell(path.as_posix())
+    folder, slash, _ = name.rpartition("/")
+    student = folder + slash if needs_folder and folder else name
+    return Origin(name, namesake or student, path, is_single=True)
 
 
-def _read_notebook(text: str, exercise: str) -> Answer | NoResult:
-    """Return the class that a notebook last checks against an exercise, with the code of the cell that defines it."""
-    try:
-        cells = ["".join(cell["source"]) for cell in json.loads(text)["cells"] if cell["cell_type"] == "code"]
-    except (ValueError, LookupError, TypeError, RecursionError):
-        return _refuse("Not a notebook", "The file is damaged. Save it from Jupyter again.")
-    checks = [
-        (index, line)
-        for index, cell in enumerate(cells)
-        for line in CHECK_LINE.finditer(cell)
-        if line["exercise"] == exercise
-    ]
-    if not checks:
-        why = f"The editor's code isn't in the notebook. Copy it into a cell that ends with CATALOG[\"{exercise}\"]"
-        return _skip("No cell checks this exercise", f"{why}.check(...).")
-    index, line = checks[-1]
-    class_name = line["name"]
-    for cell in reversed([*cells[:index], cells[index][: line.start()]]):
-        if re.search(rf"^class +{class_name}\b", cell, re.M):
-            return Answer(CHECK_LINE.sub("", MAGIC_LINE.sub("", cell)), class_name)
-    return _skip(f"No cell defines {class_name}", "Copy all of the editor's code into the cell that checks it.")
+def _needs_folder(path: Path, earlier: Sequence[Origin], exercises: Collection[str]) -> bool:
+    """Return whether it takes a file's folder to say whose it is, as when every student's file has the same name."""
+    stem = re.sub(r" ?\(\d+\)$", "", path.stem)  # Browsers number the downloads that have the same name.
+    if stem in (*exercises, *HANDOUTS):
+        return True
+    folder = to_cell(f"{path.parent.name}/")
+    in_folders = [origin for origin in earlier if origin.student.endswith("/")]
+    return any(origin.student == folder or origin.name.endswith(f"/{path.name}") for origin in in_folders)
 
 
-def _skip(headline: str, why: str) -> NoResult:
-    return NoResult(kind="not_graded", headline=headline, why=why)
-
-
-def _refuse(headline: str, why: str) -> NoResult:
-    return NoResult(kind="unreadable", headline=headline, why=why)
+def _list_modules_beside(path: Path) -> list[Entry]:
+    """Return the modules and packages that Python would find for a single file, where it lies."""
+    files = [file for file in path.parent.glob("*.py") if file != path]
+    for marker in path.parent.glob("*/__init__.py"):
+        files += marker.parent.rglob("*.py")
+    return [describe_file(file, PurePosixPath(file.relative_to(path.parent).as_posix())) for file in files]

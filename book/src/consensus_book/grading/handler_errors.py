@@ -28,7 +28,7 @@ def explain_handler_error(outcome: Outcome) -> Outcome:
     error = find_error(run)
     if error is None:
         return outcome
-    file = _find_submitted_file(run.system.classes)
+    file = find_submitted_file(run.system.classes)
     mistake = to_submission_error(error, "".join(linecache.getlines(file)), file)
     # The library wraps a handler's exception in a `ProtocolError`, so the original is the cause.
     if isinstance(error.__cause__, AssertionError):
@@ -46,7 +46,7 @@ def find_error(run: Run) -> ProtocolError | None:
     return None
 
 
-def _find_submitted_file(classes: Iterable[type]) -> str:
+def find_submitted_file(classes: Iterable[type]) -> str:
     """Return the file or notebook cell that defines the submitted methods.
 
     Code from the editor is compiled as `SUBMISSION_FILE`. A class that was passed to `Exercise.check` comes from

@@ -16,6 +16,7 @@ true. The 7 is the line number of the ``while``, which gives nested loops differ
 
 import ast
 from collections.abc import Iterator
+from contextlib import contextmanager
 from itertools import chain, compress, count, takewhile
 from typing import Any, NoReturn
 
@@ -25,10 +26,23 @@ MAX_ITERATIONS = 100_000  # per execution of a loop, including those of the loop
 # the loop around it. This is the iterator's method, and not the iterator, because `consensus_lab.model.engine.purity`
 # rejects a property that uses an iterator, and the reader's properties have guarded loops too.
 _tick = count(1).__next__
+_limit = MAX_ITERATIONS
 
 
 class InfiniteLoopError(BaseException):  # not an Exception, so that the code cannot catch it by accident
     """A loop ran for too long."""
+
+
+@contextmanager
+def limit_loops(iterations: int) -> Iterator[None]:
+    """Give the loops that start within a block another limit."""
+    global _limit
+    previous = _limit
+    _limit = iterations
+    try:
+        yield
+    finally:
+        _limit = previous
 
 
 def _count_iterations() -> Iterator[int]:
@@ -40,13 +54,13 @@ def _count_iterations() -> Iterator[int]:
     #     _stop_loop()
     #
     # `iter(function, None)` calls the function for each item, and `deadline.__ge__(tick)` is `deadline >= tick`.
-    deadline = _tick() + MAX_ITERATIONS
+    deadline = _tick() + _limit
     ticks_until_deadline = takewhile(deadline.__ge__, iter(_tick, None))
     return chain(ticks_until_deadline, iter(_stop_loop, None))
 
 
 def _stop_loop() -> NoReturn:
-    raise InfiniteLoopError(f"this loop did not end after {MAX_ITERATIONS:,} iterations")
+    raise InfiniteLoopError(f"this loop did not end after {_limit:,} iterations")
 
 
 # `compress` is written in C, so the loop's own frame still does the iterating, and is blamed for any error.

@@ -1,12 +1,10 @@
 """The command that grades a folder of submissions."""
 
-import csv
 import re
 import signal
 import subprocess
 import sys
 import time
-from threading import Event
 from zipfile import ZipFile
 
 import nbformat
@@ -15,9 +13,18 @@ import pytest
 from nbclient import NotebookClient
 
 from consensus_book.chapters.consensus import exercises
-from consensus_book.grade.report import to_cell
-from consensus_book.grade.submissions import Answer
-from consensus_book.grade.workers import grade_answer
+from consensus_book.grade.tables import to_cell
+from tests.book_package.grade.homework import (
+    build_notebook,
+    grade_source,
+    list_verdicts,
+    read_grades,
+    run_command,
+    store_answers,
+    write_check,
+    write_file,
+    write_notebook,
+)
 from tests.book_package.grading.answers import EXERCISE, RIGHT, WRONG, check_code, read_solution
 from tools.notebooks import BOOK
 
@@ -35,6 +42,9 @@ ANSWERS = {
 ODD_FILES = {
     "notepad.py": (RIGHT.replace("\n", "\r\n").encode("utf-8-sig"), "passed"),
     "latin.py": (f"{RIGHT}# é".encode("latin-1"), "unreadable"),
+    "declared.py": (f"# coding: latin-1\n{RIGHT}# é".encode("latin-1"), "passed"),
+    "has_a_file.py": (f"{RIGHT}\nassert open(__file__).read().startswith('from')".encode(), "passed"),
+    "tie_break (1).py": (RIGHT.encode(), "not graded"),
     "halts.py": (f"{RIGHT}\nimport os\nos._exit(0)".encode(), "crashed"),
     "eve.py.txt": (RIGHT.encode(), "not graded"),
 }
@@ -46,21 +56,6 @@ class FirstTry(Node):
     def receive(self, sender, message):
         pass
 """
-
-
-def run_command(folder, *arguments):
-    command = [sys.executable, "-m", "consensus_book.grade", *arguments]
-    return subprocess.run(command, cwd=folder, capture_output=True, text=True)
-
-
-def write_file(path, data):
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_bytes(data)
-
-
-def read_grades(output):
-    with (output / "grades.csv").open(encoding="utf-8-sig", newline="") as file:
-        return {row["file"]: row for row in csv.DictReader(file)}
 
 
 @pytest.mark.ci
@@ -80,41 +75,32 @@ def test_each_file_gets_the_editors_verdict_and_affects_no_other(tmp_path):
     for name, (code, _) in ANSWERS.items():
         assert rows[name]["headline"] == check_code(code, EXERCISE)["headline"]
     pages = {path.relative_to(output).as_posix() for path in output.rglob("*.html")}
-    assert pages == {row["page"] for row in rows.values() if row["verdict"] != "passed"}
-    assert "3 of 11 passed" in process.stdout
-    for text in "no sandbox", "Graded 11 of 11":
+    assert pages == {row["page"] for row in rows.values() if row["verdict"] not in ("passed", "not graded")}
+    assert rows["eve.py.txt"]["page"] == ""
+    assert "5 of 14 passed" in process.stdout
+    for text in "no sandbox", "Graded 14 of 14":
         assert text in process.stderr
 
 
 @pytest.mark.ci
-def test_same_file_gets_the_same_result_whatever_the_hash_seed(monkeypatch):
-    answer = Answer("raise ValueError(list(set('abcdefgh')))")
+def test_same_file_gets_the_same_result_whatever_the_hash_seed(tmp_path, monkeypatch):
+    write_file(tmp_path / "a.py", "raise ValueError(list(set('abcdefgh')))")
     results = []
     for seed in "1", "2":
         monkeypatch.setenv("PYTHONHASHSEED", seed)
-        results.append(grade_answer(EXERCISE, answer, 600, Event()))
-    assert results[0]["kind"] == "error"
+        results.append(grade_source(tmp_path, "a.py")["a.py"])
+    assert results[0]["verdict"] == "error"
     assert results[0] == results[1]
 
 
 @pytest.mark.ci
-def test_endless_loop_is_neither_a_pass_nor_a_wrong_answer():
-    assert grade_answer(EXERCISE, Answer(f"{RIGHT}\nsum(iter(int, 1))"), 3, Event())["kind"] == "timeout"
-
-
-def build_notebook(*cells):
-    return nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(cell) for cell in cells])
-
-
-def write_check(class_name, exercise=EXERCISE):
-    return f'\nfrom consensus_book.exercises import CATALOG\nCATALOG["{exercise}"].check({class_name})'
+def test_endless_loop_is_neither_a_pass_nor_a_wrong_answer(tmp_path):
+    write_file(tmp_path / "a.py", f"{RIGHT}\nsum(iter(int, 1))")
+    assert list_verdicts(grade_source(tmp_path, "a.py", "--timeout=3")) == {"a.py": "timed out"}
 
 
 @pytest.mark.ci
 def test_everything_in_a_zip_file_has_a_row(tmp_path):
-    def write_notebook(*cells):
-        return nbformat.writes(build_notebook(*cells))
-
     check = write_check("FirstValue")
     files = {  # the contents, the verdict and the class
         "ada.py": (WRONG, "failed", "FirstValue"),
@@ -124,7 +110,7 @@ def test_everything_in_a_zip_file_has_a_row(tmp_path):
         "dee/a.ipynb": (write_notebook(f'Exercise("{EXERCISE}")'), "not graded", ""),
         "eve/a.ipynb": ("{", "unreadable", ""),
         "fay/a.py": (RIGHT + OLD_ATTEMPT, "failed", "FirstTry"),
-        "gus/work.zip": ("", "not graded", ""),
+        "gus/work.zip": ("", "unreadable", ""),
         "../../hal.py": (WRONG, "failed", "FirstValue"),
         "ian/": ("", "not graded", ""),
     }
@@ -146,7 +132,7 @@ def test_everything_in_a_zip_file_has_a_row(tmp_path):
 
 
 @pytest.mark.ci
-def test_grading_again_replaces_the_results_and_does_not_grade_them(tmp_path):
+def test_grading_again_updates_the_results_and_does_not_grade_them(tmp_path):
     (tmp_path / "bob").mkdir()
     for code, has_page in (WRONG, True), (RIGHT, False):
         write_file(tmp_path / "ada.py", code.encode())
@@ -163,16 +149,21 @@ def test_exit_status_is_1_if_a_single_file_does_not_pass(tmp_path, name, code):
 
 
 @pytest.mark.ci
-def test_sigterm_stops_the_workers(tmp_path):
+def test_sigterm_stops_the_workers_and_keeps_the_finished_rows(tmp_path):
+    write_file(tmp_path / "in" / "abe.py", WRONG)
     for name in "ada", "bob", "cy":
-        write_file(tmp_path / "in" / f"{name}.py", b"sum(iter(int, 1))")
+        write_file(tmp_path / "in" / f"{name}.py", f"open({str(tmp_path / name)!r}, 'w')\nsum(iter(int, 1))")
     command = [sys.executable, "-m", "consensus_book.grade", EXERCISE, "in", "--jobs=2", "--timeout=9000"]
     with subprocess.Popen(command, cwd=tmp_path, stderr=subprocess.DEVNULL) as process:
-        while len(workers := psutil.Process(process.pid).children()) < 2:
+        while not (tmp_path / "bob").exists():  # It starts once the first file has its grade.
             time.sleep(0.05)
+        workers = psutil.Process(process.pid).children()
         process.send_signal(signal.SIGTERM)
     assert process.returncode != 0
-    assert not any(worker.is_running() for worker in workers)
+    assert len(workers) == 2 and not any(worker.is_running() for worker in workers)
+    output = tmp_path / "grades" / EXERCISE
+    assert list_verdicts(read_grades(output)) == {"abe.py": "failed"}
+    assert (output / "abe.html").exists()
 
 
 @pytest.mark.ci
@@ -191,10 +182,17 @@ def test_teachers_guide_works_from_handout_to_grades(tmp_path):
     assert "Careful" not in str(notebook.cells[0].outputs)
     assert notebook.cells[1].outputs[0].data["text/plain"].startswith("Passed")
     nbformat.write(notebook, tmp_path / "submissions" / "forgetful.ipynb")
+    write_file(
+        tmp_path / "submissions" / "stored.ipynb", write_notebook(handout, stored=store_answers(last_slice=answer))
+    )
 
     assert run_command(tmp_path, *arguments.split()).returncode == 0
     rows = read_grades(tmp_path / "grades" / "last_slice").values()
-    assert [(row["class_name"], row["verdict"]) for row in rows] == [("Careful", "passed"), ("Forgetful", "failed")]
+    assert [(row["class_name"], row["verdict"]) for row in rows] == [
+        ("Careful", "passed"),
+        ("Forgetful", "failed"),
+        ("Careful", "passed"),
+    ]
 
     for typo in "nod.eats", "node.eets":
         write_file(tmp_path / "homework.py", homework.replace("node: node.eats", f"node: {typo}").encode())
@@ -209,21 +207,11 @@ def test_teachers_guide_works_from_handout_to_grades(tmp_path):
 
 
 @pytest.mark.ci
-def test_late_submission_keeps_the_other_grades(tmp_path):
-    for name in "ada.py", "bob.py":
-        write_file(tmp_path / "in" / name, WRONG.encode())
-    run_command(tmp_path, EXERCISE, "in")
-    write_file(tmp_path / "bob.py", RIGHT.encode())
-    assert run_command(tmp_path, EXERCISE, "bob.py").returncode == 0
-    rows = read_grades(tmp_path / "grades" / EXERCISE)
-    assert {name: row["verdict"] for name, row in rows.items()} == {"ada.py": "failed", "bob.py": "passed"}
-
-
-@pytest.mark.ci
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
         (["raft", "."], "write_raft"),
+        (["write_raft,raft,hand_over", "."], "got 'raft'"),
         (["write_raft", "nowhere"], "existing folder"),
         (["write_raft", "."], "has none"),
         (["mine.py:cake", "."], "with an existing file"),

@@ -1,0 +1,88 @@
+"""Load an exercise from its *reference*: the name of one of the book's, or else ``FILE:VARIABLE``."""
+
+import runpy
+import sys
+from pathlib import Path
+from typing import NamedTuple
+
+from consensus_book.catalog import CATALOG
+from consensus_book.grade.imports import list_modules
+from consensus_book.grade.results import UsageError
+from consensus_book.grading.exercise import Exercise
+from consensus_lab.model.errors import Failure
+
+
+class Assignment(NamedTuple):
+    """An exercise to grade against."""
+
+    reference: str
+    exercise: Exercise
+    folder: Path | None  # of the teacher's file, and so of the files that were handed out
+    known: dict[str, Exercise]  # every exercise that students may have had an editor for, by name
+
+
+def load_assignments(references: str) -> list[Assignment]:
+    """Load the exercises of a problem set, whose references are separated by commas."""
+    assignments: dict[str, Assignment] = {}
+    for reference in _split(references):
+        assignment = load_assignment(reference)
+        name = assignment.exercise.name
+        if name in assignments:
+            both = f"{assignments[name].reference} and {reference}"
+            raise UsageError(f"each exercise needs a name of its own, but {both} are both {name!r}; leave one out")
+        assignments[name] = assignment
+        if assignment.folder:  # The next file may have other neighbors with the same names.
+            sys.path.remove(str(assignment.folder))
+            for module in list_modules(assignment.folder):
+                del sys.modules[module]
+    known = {name: exercise for each in assignments.values() for name, exercise in each.known.items()}
+    return [assignment._replace(known=known) for assignment in assignments.values()]
+
+
+def _split(text: str) -> list[str]:
+    """Return the different references in a list. The path of a file may have commas too."""
+    references = []
+    pending = ""
+    for part in text.split(","):
+        pending = f"{pending},{part}" if pending else part.lstrip()
+        file, _, _ = pending.rpartition(":")
+        if pending.strip() in CATALOG or Path(file).is_file():
+            references.append(pending.strip())
+            pending = ""
+    if pending or not references:
+        references.append(pending.partition(",")[0].strip())  # Loading it says what is wrong.
+    return list(dict.fromkeys(references))
+
+
+def load_assignment(reference: str) -> Assignment:
+    """Return the exercise that a reference names, after running its file if it has one.
+
+    Raises
+    ------
+    UsageError
+        If there is no such exercise, or its file raises an exception.
+    """
+    if reference in CATALOG:
+        return Assignment(reference, CATALOG[reference], None, dict(CATALOG))
+    file, _, variable = reference.rpartition(":")
+    path = Path(file).absolute()
+    if not path.is_file():
+        raise UsageError(
+            f"exercise must be FILE.py:NAME with an existing file, or one of the book's, got {reference!r}; "
+            f"the book's are {', '.join(CATALOG)}"
+        )
+    sys.path.insert(0, str(path.parent))  # so that the file can import its neighbors
+    try:
+        namespace = runpy.run_path(str(path))
+    except Exception as error:
+        raise UsageError(f"{file} must run without an error, but it {Failure.from_exception(error)}") from None
+    exercises = {name: value for name, value in namespace.items() if isinstance(value, Exercise)}
+    if variable not in exercises:
+        found = f"choose from {', '.join(exercises)}" if exercises else "it has none"
+        requirement = f"the name after {file}: must be a variable that holds a consensus_book.exercises.Exercise"
+        raise UsageError(f"{requirement}, got {variable!r}; {found}")
+    values = list(exercises.values())
+    for module in list_modules(path.parent):
+        values += vars(sys.modules[module]).values()
+    known = {value.name: value for value in values if isinstance(value, Exercise)}
+    return Assignment(reference, exercises[variable], path.parent, CATALOG | known)

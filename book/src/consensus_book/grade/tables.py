@@ -1,0 +1,105 @@
+"""Read and write a CSV file that a teacher may have edited in a spreadsheet.
+
+A table is read strictly or not at all, and every cell that the grader doesn't own is written back as it was.
+"""
+
+import csv
+import os
+import shutil
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from consensus_book.grade.results import UsageError
+
+ENCODING = "utf-8-sig"  # Excel needs a byte order mark to read UTF-8.
+MAX_CELL_LENGTH = 2**31 - 1  # The default is shorter than a student's error message can be.
+FIX = 'save it again as "CSV UTF-8" with commas, or move it elsewhere to start afresh. It has not been changed'
+
+# A row's cells by heading. A column whose heading repeats an earlier one, as blank ones do, goes by its position.
+Row = dict[str | int, str]
+
+
+@dataclass
+class Table:
+    """The contents of a CSV file."""
+
+    path: Path
+    headings: dict[str | int, str] = field(default_factory=dict)  # by their keys in a `Row`
+    rows: list[Row] = field(default_factory=list)
+
+    def add_columns(self, headings: Sequence[str]) -> None:
+        """Add the columns that are missing. They go at the end, so that a teacher's formulas stay right."""
+        for heading in headings:
+            self.headings.setdefault(heading, heading)
+            for row in self.rows:
+                row.setdefault(heading, "")
+
+    def save(self) -> None:
+        """Replace the file in one step, so that it is never half written."""
+        path = self.path.resolve()
+        draft = path.with_name(f".{path.name}.{os.getpid()}")
+        try:
+            with draft.open("w", encoding=ENCODING, newline="") as file:
+                writer = csv.writer(file)
+                writer.writerow(self.headings.values())
+                writer.writerows([row.get(key, "") for key in self.headings] for row in self.rows)
+                file.flush()
+                os.fsync(file.fileno())
+            if path.exists():
+                shutil.copymode(path, draft)
+            draft.replace(path)
+        except OSError as error:
+            raise UsageError(_describe_access(self.path, error)) from None
+        finally:
+            draft.unlink(missing_ok=True)
+
+
+def read_table(path: Path, required: Sequence[str]) -> Table:
+    """Read a table that has the `required` headings. If there is no such file, the table is empty.
+
+    Raises
+    ------
+    UsageError
+        If the file can't be read for certain, or couldn't be written afterward.
+    """
+    lines = _read_lines(path) if path.exists() else []
+    if not lines:
+        return Table(path)
+    headings, *records = lines
+    if any(headings.count(heading) != 1 for heading in required):
+        requirement = f"{path} must start with headings that are separated by commas, and have one each of"
+        raise UsageError(f"{requirement} {', '.join(required)}, got {','.join(headings)!r:.80}; {FIX}")
+    table = Table(path)
+    for position, heading in enumerate(headings):
+        table.headings[position if heading in table.headings else heading] = heading
+    for number, cells in enumerate(records, 2):
+        if any(cells[len(headings) :]):
+            requirement = f"each row of {path} must have at most {len(headings)} cells, one for each heading"
+            raise UsageError(f"{requirement}, but row {number} has {len(cells)}; add the heading, and {FIX}")
+        table.rows.append(dict.fromkeys(table.headings, "") | dict(zip(table.headings, cells)))
+    return table
+
+
+def _read_lines(path: Path) -> list[list[str]]:
+    csv.field_size_limit(MAX_CELL_LENGTH)
+    try:
+        with path.open("r+", encoding=ENCODING, newline="") as file:  # This fails while Excel has the file open.
+            return list(csv.reader(file, strict=True))
+    except OSError as error:
+        raise UsageError(_describe_access(path, error)) from None
+    except UnicodeDecodeError as error:
+        raise UsageError(f"{path} must be UTF-8 text, got the byte {error.object[error.start]:#x}; {FIX}") from None
+    except csv.Error as error:
+        raise UsageError(f"{path} must be CSV that is separated by commas, got the error {error}; {FIX}") from None
+
+
+def _describe_access(path: Path, error: OSError) -> str:
+    return f"{path} must be writable, got the error {error.strerror!r}; close it in any other program, and grade again"
+
+
+def to_cell(text: str) -> str:
+    """Return a student's text in a form that neither a terminal nor a spreadsheet will interpret."""
+    text = "".join(character if character.isprintable() else " " for character in text).strip()
+    # A spreadsheet reads a cell that starts with one of these characters as a formula, unless a quote comes first.
+    return f"'{text}" if text.startswith(("=", "+", "-", "@")) else text

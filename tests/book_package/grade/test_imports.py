@@ -1,0 +1,73 @@
+"""A student's own files come first, and the teacher's exercise is always the one that counts."""
+
+import pytest
+
+from tests.book_package.grade.homework import (
+    MISTAKE,
+    build_zip,
+    grade_source,
+    list_verdicts,
+    read_gradebook,
+    write_files,
+    write_notebook,
+)
+from tests.book_package.grading.answers import EXERCISE, RIGHT, WRONG
+
+HOMEWORK = f"""
+from dataclasses import replace
+import starter
+from consensus_book.exercises import CATALOG, Case
+task = replace(CATALOG["{EXERCISE}"], name="task", cases=(Case(properties=(), sometimes=()),))
+"""
+HIDDEN_CASES = f"""
+from dataclasses import replace
+import homework
+task = replace(homework.task, cases=homework.CATALOG["{EXERCISE}"].cases)
+"""
+COURSE = {"homework.py": HOMEWORK, "secret.py": HIDDEN_CASES, "starter.py": WRONG, "solution.py": RIGHT}
+REFERENCE = "course/secret.py:task"
+
+
+def import_from(module):
+    return f"from {module} import FirstValue\nclass Mine(FirstValue):\n    pass\n"
+
+
+@pytest.mark.ci
+def test_own_files_come_before_the_handouts(tmp_path):
+    write_files(tmp_path / "course", COURSE)
+    shown = "from consensus_book.widgets import Exercise\nfrom homework import task\nExercise(task)"
+    files = {
+        "ada/solution.py": MISTAKE,
+        "ada/main.py": import_from("solution"),
+        "bob/starter.py": RIGHT,  # The teacher's file has imported its own already.
+        "bob/main.ipynb": write_notebook(shown, f"{import_from('starter')}task.check(Mine)"),
+        "cy.zip": build_zip({"hw/parts/base.py": RIGHT, "hw/main.py": import_from("parts.base")}),
+        "dee.py": import_from("eve"),  # a classmate
+        "eve.py": RIGHT,
+        "fay/starter.py": import_from("starter"),
+        "gus/homework.py": HOMEWORK.replace("import starter", ""),
+        "gus/main.ipynb": write_notebook(shown, f"{MISTAKE}\nassert task.check(FirstValue) is not None"),
+    }
+    write_files(tmp_path / "in", files)
+    rows = grade_source(tmp_path, "in", exercise=REFERENCE)
+    assert "No module named 'eve'" in rows["dee.py"]["why"]
+    verdicts = {student: verdict for student, (verdict, _) in read_gradebook(tmp_path / "out").items()}
+    assert verdicts == {
+        "ada": "failed",
+        "bob": "passed",
+        "cy.zip": "passed",
+        "dee.py": "error",
+        "eve.py": "passed",
+        "fay": "failed",
+        "gus": "failed",
+    }
+    # A file that is graded again by itself has the same files as before.
+    for name in "ada/main.py", "dee.py":
+        assert grade_source(tmp_path, f"in/{name}", exercise=REFERENCE) == rows
+
+
+@pytest.mark.ci
+def test_single_file_imports_the_modules_beside_it(tmp_path):
+    write_files(tmp_path / "course", COURSE)
+    write_files(tmp_path / "ada", {"solution.py": MISTAKE, "main.py": import_from("solution")})
+    assert list_verdicts(grade_source(tmp_path, "ada/main.py", exercise=REFERENCE)) == {"main.py": "failed"}
