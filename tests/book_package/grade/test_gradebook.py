@@ -31,7 +31,8 @@ BOTH = f"{EXERCISE},{OTHER}"
 def test_each_student_has_a_row_and_each_exercise_a_column(tmp_path):
     files = {
         "007/work.ipynb": write_notebook(stored=store_answers(**{EXERCISE: RIGHT, OTHER: read_solution(OTHER)})),
-        f"bob/{EXERCISE}.py": RIGHT,
+        f"bob/{EXERCISE}.py": f"import base\n{RIGHT}",
+        "bob/base.py": MISTAKE,
         "bob/starter.py": f"# as it was handed out\n{WRONG}",
         "bob/util.py": "LIMIT = 3",
         f"cy/{EXERCISE}.py": RIGHT,

@@ -105,8 +105,8 @@ def find_examples(cells: list[Cell]) -> list[str]:
     for example in ast.parse(EXAMPLES).body:
         assert isinstance(example, ast.ClassDef)
         statements = [statement for cell in find_definitions(cells, example.name) for statement in parse(cell) or ()]
-        versions = {ast.dump(each) for each in statements if getattr(each, "name", None) == example.name}
-        if versions == {ast.dump(example)}:
+        versions = [statement for statement in statements if getattr(statement, "name", None) == example.name]
+        if versions and all(_is_same(version, example) for version in versions):
             names.append(example.name)
     return names
 
@@ -118,16 +118,24 @@ def find_definitions(cells: list[Cell], class_name: str) -> list[str]:
 
 def is_same_code(code: str, starter: str) -> bool:
     """Return whether code is a starter with nothing but comments, imports and checks added or removed."""
-    outline = _outline(code)
-    return bool(outline) and outline == _outline(starter)
+    own = _outline(code)
+    original = _outline(starter)
+    return 0 < len(own) == len(original) and all(map(_is_same, own, original))
 
 
-def _outline(code: str) -> list[str]:
+def _outline(code: str) -> list[ast.stmt]:
     outline = []
     for statement in parse(code) or ():
         is_import = isinstance(statement, ast.Import | ast.ImportFrom)
         has_check = any(getattr(part, "attr", None) == "check" for part in ast.walk(statement))
         is_check = has_check and isinstance(statement, ast.Expr | ast.Assign)
         if not (is_import or is_check):
-            outline.append(ast.dump(statement))
+            outline.append(statement)
     return outline
+
+
+def _is_same(first: ast.stmt, second: ast.stmt) -> bool:
+    try:
+        return ast.dump(first) == ast.dump(second)
+    except RecursionError:  # An expression has thousands of terms.
+        return False

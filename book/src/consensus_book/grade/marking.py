@@ -27,7 +27,7 @@ from consensus_book.grading.submission import MAX_CODE_LENGTH, NO_PROTOCOL
 DEFINITION = re.compile(r"^[ \t]*(class|def) ", re.MULTILINE)
 CLASS = re.compile(r"^[ \t]*class ", re.MULTILINE)
 CHECK = re.compile(rb"\.check\b")
-UPGRADE = "Upgrade consensus-lab, and grade it again."
+NO_ANSWER = "No answer to this exercise"
 
 
 class Mark(NamedTuple):
@@ -113,7 +113,8 @@ class Task:
         if self._answer.cells and not self._cells:
             others = [name for name in self._assignment.known if re.search(rf"{re.escape(name)}\W*\.check\(", code)]
             if others:
-                return skip(f"The file is for {others[0]}", f"It is a notebook in which no cell checks {self._name}.")
+                why = f"It was exported from a notebook that checks {others[0]}, but not {self._name}."
+                return skip(NO_ANSWER, f"{why} An export leaves out the editor's code, so hand in the notebook.")
         return self._grade_code(code)
 
     def _grade_cells(self) -> Result | None:
@@ -160,11 +161,11 @@ class Task:
         why = f"A newer release stored this notebook's answers, in version {version} and not {METADATA_VERSION}."
         if result and self._has_graded_a_cell:
             return add_note(result, f"{why} The class that a cell checks was graded.")
-        return refuse("Saved by a newer release", f"{why} {UPGRADE}")
+        return refuse("Saved by a newer release", f"{why} Upgrade consensus-lab, and grade it again.")
 
     def _describe_missing_answer(self) -> Result:
         return skip(
-            "No answer to this exercise",
+            NO_ANSWER,
             "The notebook stores none, and no cell checks one. In JupyterLab, Notebook or JupyterLite, press Check and "
             "then save. Elsewhere, hand in the editor's Download, or copy its code into a cell that ends with "
             f'CATALOG["{self._name}"].check(...).',

@@ -48,5 +48,7 @@ def refuse(headline: str, why: str) -> NoResult:
 def add_note(result: Result, note: str) -> Result:
     """Return a result whose reason ends with one more sentence."""
     noted = result.copy()
-    noted["why"] = f"{result['why']} {note}".strip()
+    if note:
+        why = result["why"]
+        noted["why"] = f"{why} {note}" if why.endswith((".", "?")) else f"{why}. {note}"
     return noted

@@ -68,7 +68,7 @@ class GradingShell(InteractiveShell):
         """Use this Python's packages alone, as a kernel does, whichever environment is active."""
 
     def ask_exit(self) -> None:
-        """Go on after ``exit()``, as after any other error."""
+        """Go on after ``exit()``, since the check may be in a later cell."""
 
     def showtraceback(self, *arguments: Any, **options: Any) -> None:
         """Skip the work of formatting a traceback that nobody would see."""
