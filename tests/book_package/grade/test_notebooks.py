@@ -149,6 +149,13 @@ def test_nothing_is_started_or_installed(tmp_path):
 
 
 @pytest.mark.ci
+def test_cell_can_print_any_text_whatever_the_teachers_encoding(tmp_path, monkeypatch):
+    monkeypatch.setenv("PYTHONIOENCODING", "cp1252")
+    write_file(tmp_path / "a.ipynb", write_notebook(f"print('✓')\n{RIGHT}{CHECK}"))
+    assert list_verdicts(grade_source(tmp_path, "a.ipynb")) == {"a.ipynb": "passed"}
+
+
+@pytest.mark.ci
 def test_stored_answer_is_graded_unless_a_cell_checks_one(tmp_path):
     right = store_answers(**{EXERCISE: RIGHT})
     others = {"version": 1, "answers": {EXERCISE: {"code": RIGHT, "base": 1}, "a listing": None}}
