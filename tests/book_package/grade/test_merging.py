@@ -145,3 +145,14 @@ def test_unreadable_table_stops_the_command_before_any_grading(tmp_path, name):
     process = run_command(tmp_path, EXERCISE, "a.py", "--output", "out")
     assert process.returncode == 2 and "CSV UTF-8" in process.stderr and "Graded" not in process.stderr
     assert (tmp_path / "out" / name).read_bytes() == text
+
+
+@pytest.mark.ci
+def test_attempt_is_withdrawn_by_deleting_its_row_and_grading_the_students_folder(tmp_path):
+    write_files(tmp_path / "in", {"ada/notes.txt": "", "cy/new.py": RIGHT, "cy/old.py": MISTAKE})
+    grade_source(tmp_path, "in")
+    (tmp_path / "in" / "cy" / "old.py").unlink()
+    table = tmp_path / "out" / "grades.csv"
+    write_rows(table, [row for row in read_rows(table) if row[0] != "cy/old.py"])
+    assert list(grade_source(tmp_path, "in/cy")) == ["ada/notes.txt", "cy/new.py"]
+    assert read_gradebook(tmp_path / "out") == {"ada": ["missing", "0"], "cy": ["passed", "1"]}
