@@ -3,6 +3,7 @@
 import ast
 import json
 import re
+from pathlib import Path
 
 import nbformat
 import pytest
@@ -167,6 +168,7 @@ def test_stored_answer_is_graded_unless_a_cell_checks_one(tmp_path):
         "unreached": ([f"1 / 0{CHECK}"], right, "passed"),
         "crashed": ([f"import os\nos._exit(1){CHECK}"], right, "passed"),
         "newer": ([], right | {"version": 2}, "unreadable"),
+        "damaged_version": ([], right | {"version": "one"}, "not graded"),
         "other_exercise": ([], store_answers(hand_over=RIGHT), "not graded"),
         "no_code": ([], store_answers(**{EXERCISE: 7}), "not graded"),
         "damaged_answers": ([], {"version": 1, "answers": [EXERCISE]}, "not graded"),
@@ -179,6 +181,13 @@ def test_stored_answer_is_graded_unless_a_cell_checks_one(tmp_path):
     assert rows["partial.ipynb"]["headline"] == check_code(partial, EXERCISE)["headline"]
     assert "not the answer stored" in rows["cell_wins.ipynb"]["why"]
     assert "newer release" in rows["newer.ipynb"]["why"]
+
+
+@pytest.mark.ci
+def test_notebook_that_jupyterlab_saved_with_version_1_is_graded(tmp_path):
+    sample = Path(__file__).parents[2] / "jupyterlab" / "answered_v1.ipynb"
+    write_file(tmp_path / "in" / sample.name, sample.read_bytes())
+    assert list_verdicts(grade_source(tmp_path, "in", exercise="off_by_one")) == {sample.name: "passed"}
     assert not (tmp_path / "trace").exists(), "a notebook that only stores answers isn't run"
 
 

@@ -95,10 +95,10 @@ def _read_notebook(data: bytes, exercise: str) -> Answer | NoResult:
         return refuse("Not a notebook", "The file is damaged. Save it from Jupyter again.")
     cells = [Cell(number, source) for number, source in enumerate(sources, 1)]
     version = _look_up(notebook, "metadata", METADATA_KEY, "version")
-    if version is None:
-        return Answer(cells, None)
-    if version != METADATA_VERSION:
+    if type(version) is int and version > METADATA_VERSION:
         return Answer(cells, None, newer_version=f"{version!r:.20}")
+    if version != METADATA_VERSION:  # There are no answers, or they are damaged.
+        return Answer(cells, None)
     code = _look_up(notebook, "metadata", METADATA_KEY, "answers", exercise, "code")
     return Answer(cells, code if isinstance(code, str) else None)
 
