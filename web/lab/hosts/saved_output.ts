@@ -19,6 +19,13 @@ const OPENING = '<div class="cl-';
 const PLACEHOLDER = /<p class="cl-rerun" data-alt="([^"]*)">[^<]*<\/p>/;
 const PAYLOAD = /data-widget="(\w+)"><script type="application\/(json|zlib)">([^<]*)/;
 const STILL = /\n<img data-still="\w+" alt="([^"]*)"[^>]*>\n/g; // as in tools/stills.py
+const ENTITIES: Record<string, string> = {
+  "&": "&amp;",
+  "<": "&lt;",
+  ">": "&gt;",
+  '"': "&quot;",
+  "'": "&#x27;",
+};
 const CHANGED_NOTE = "This run was changed in the notebook. Running the cell resets it.";
 const TOO_LARGE_ADVICE =
   "The server refused this notebook as too large, so it was saved without its pictures. " +
@@ -36,10 +43,13 @@ export function findPicturedKind({ data, changedRun }: Output) {
   return changedRun?.kind ?? getHtml(data).match(PAYLOAD)?.[1];
 }
 
-function createElement(tag: string, ...children: (Node | string)[]) {
-  const element = document.createElement(tag);
-  element.append(...children);
-  return element;
+const escapeHtml = (text: string) => text.replace(/[&<>"']/g, (character) => ENTITIES[character]);
+
+function renderCaption({ title, about = "", captions }: ChangedRun) {
+  const heading = [`<b>${escapeHtml(title)}</b>`, escapeHtml(about), CHANGED_NOTE].filter(Boolean);
+  const steps = captions.map(escapeHtml);
+  steps.push(`<b>${steps.pop()}</b>`);
+  return `${heading.join("<br>")}<ol>${steps.map((step) => `<li>${step}</li>`).join("")}</ol>`;
 }
 
 /**
@@ -47,26 +57,21 @@ function createElement(tag: string, ...children: (Node | string)[]) {
  * no payload, which can be too large to save until `addStill` has compressed it.
  */
 export function showChangedRun(data: Data, run: ChangedRun): Data {
-  const { title, about, outcome, captions, transcript } = run;
-  const { body } = new DOMParser().parseFromString(getHtml(data), "text/html");
-  const root = body.firstElementChild!;
-  const figure = root.querySelector("figure");
-  if (!figure) return data; // An experiment has replaced its figure with an error.
-  root.removeAttribute("data-widget");
-  root.querySelector("script")?.remove();
-  if (outcome !== undefined) figure.previousElementSibling!.textContent = outcome;
-
-  const ending = captions.at(-1)!;
-  const alt = `${title}, at the end of the changed run. ${ending}`;
-  figure.querySelector(".cl-rerun")!.setAttribute("data-alt", alt);
-  const steps = captions.slice(0, -1).map((caption) => createElement("li", caption));
-  steps.push(createElement("li", createElement("b", ending)));
-  const caption = figure.querySelector("figcaption")!;
-  caption.replaceChildren(createElement("b", title));
-  if (about) caption.append(createElement("br"), about);
-  caption.append(createElement("br"), CHANGED_NOTE, createElement("ol", ...steps));
-  root.querySelector("details pre")!.textContent = transcript;
-  return { "text/html": root.outerHTML, "text/plain": `${CHANGED_NOTE}\n${transcript}` };
+  const { title, outcome, captions, transcript } = run;
+  let html = getHtml(data);
+  if (!PLACEHOLDER.test(html)) return data; // An experiment has replaced its figure with an error.
+  const alt = `${title}, at the end of the changed run. ${captions.at(-1)}`;
+  const edits: [RegExp, string][] = [
+    [/ data-widget="\w+"><script[^>]*>[^<]*<\/script>/, ">"],
+    [/ data-alt="[^"]*"/, ` data-alt="${escapeHtml(alt)}"`],
+    [/<figcaption>.*<\/figcaption>/s, `<figcaption>${renderCaption(run)}</figcaption>`],
+    [/<pre>[^<]*<\/pre>/, `<pre>${escapeHtml(transcript)}</pre>`],
+  ];
+  if (outcome !== undefined)
+    edits.push([/<p>[^<]*<\/p><figure>/, `<p>${escapeHtml(outcome)}</p><figure>`]);
+  // A function's result is inserted as it is, while "$&" in a string would stand for the match.
+  for (const [pattern, replacement] of edits) html = html.replace(pattern, () => replacement);
+  return { "text/html": html, "text/plain": `${CHANGED_NOTE}\n${transcript}` };
 }
 
 function readPayload(html: string) {
