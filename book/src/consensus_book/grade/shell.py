@@ -6,10 +6,14 @@ the editor's guard.
 
 import ast
 import builtins
+import os
 import re
+from importlib import invalidate_caches
+from pathlib import Path
 from typing import Any
 
 from IPython.core.interactiveshell import InteractiveShell
+from IPython.core.magic_arguments import parse_argstring
 from IPython.utils.text import SList
 from traitlets.config import Config
 
@@ -17,6 +21,8 @@ from consensus_book.grading.loop_guard import GUARD_GLOBALS, add_loop_guards
 
 WRAPPERS = ("capture", "prun", "time", "timeit")  # the magics whose argument is Python code
 MAGICS = (*WRAPPERS, "cd", "env", "file", "popd", "pushd", "reset", "run", "set_env", "writefile", "xdel")
+LOADERS = ("load_ext", "reload_ext", "unload_ext")
+EXTENSIONS = ("autoreload", "IPython.extensions.autoreload")  # those that change what Python sees
 BLANK_LINES = re.compile(r"(?:[ \t]*\r?\n)*")
 
 
@@ -41,7 +47,9 @@ class GradingShell(InteractiveShell):
         return "\n" * count + super().transform_cell(raw_cell)
 
     def run_line_magic(self, magic_name: str, line: str, _stack_depth: int = 1) -> Any:
-        if self._is_allowed("line", magic_name):
+        if magic_name in LOADERS:
+            line = line.partition("#")[0].strip()
+        if self._is_allowed("line", magic_name) or (magic_name in LOADERS and line in EXTENSIONS):
             return super().run_line_magic(magic_name, line, _stack_depth + 1)
         return SList()
 
@@ -74,6 +82,24 @@ class GradingShell(InteractiveShell):
         """Skip the work of formatting a traceback that nobody would see."""
 
 
+def _extend_writefile(shell: GradingShell, folder: Path) -> None:
+    """Make ``%%writefile`` work without the shell lines and the pauses that came before it in Jupyter."""
+    original: Any = shell.find_cell_magic("writefile")
+
+    def writefile(line: str, cell: str) -> None:
+        path = Path(parse_argstring(original, line).filename.strip("'\"")).expanduser().resolve()
+        if path.is_relative_to(folder):
+            path.parent.mkdir(parents=True, exist_ok=True)  # in place of !mkdir
+        earlier = path.stat().st_mtime if path.is_file() else 0
+        original(line, cell)
+        # Python takes a module for unchanged if it has the same size, and was written in the same second.
+        if path.stat().st_mtime < earlier + 1:
+            os.utime(path, (earlier + 1, earlier + 1))
+        invalidate_caches()
+
+    shell.magics_manager.register_function(writefile, "cell")
+
+
 def create_shell(folder: str) -> GradingShell:
     """Return this process's shell, which keeps its settings in `folder`, and not in the teacher's home."""
     config = Config()
@@ -83,6 +109,7 @@ def create_shell(folder: str) -> GradingShell:
     config.IPythonDisplayFormatter.enabled = False
     config.MimeBundleFormatter.enabled = False
     shell = GradingShell.instance(config=config, ipython_dir=folder)
+    _extend_writefile(shell, Path(folder))
     shell.own_magics = {kind: set(names) for kind, names in shell.magics_manager.lsmagic().items()}
     shell.ast_transformers.append(LoopGuards())
     builtins.__dict__.update(GUARD_GLOBALS)  # There, they outlast %reset.
