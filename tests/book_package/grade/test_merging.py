@@ -60,10 +60,13 @@ def test_late_work_and_regrades_keep_every_grade(tmp_path):
     assert ada[-3:] == [f"marks for ada/{DOWNLOAD}", "a", "=1+1"]
     assert bob[-3] == f"marks for bob/{DOWNLOAD}" and total[-3] == "=SUM(M2:M9)"
 
-    # Grading the first folder again brings its row back, and loses neither.
+    assert (bob[0], rows[replaced]["marks"]) == (f"bob/{DOWNLOAD}", "")
+
+    # Grading the first folder again doesn't undo the correction, and loses neither.
     rows = grade_source(tmp_path, "class")
     assert rows[f"bob/{DOWNLOAD}"]["marks"] == f"marks for bob/{DOWNLOAD}"
-    assert sorted(row["verdict"] for name, row in rows.items() if "bob" in name) == ["failed", "passed"]
+    assert list_verdicts(rows) == expected | {replaced: "failed", "total": ""}
+    assert read_gradebook(tmp_path / "out")["bob"] == ["passed", "1"]
 
 
 @pytest.mark.ci
@@ -87,7 +90,7 @@ def test_single_file_with_a_classmates_name_gets_a_longer_one(tmp_path):
 
 @pytest.mark.ci
 def test_one_output_folder_keeps_the_grades_of_two_exercises(tmp_path):
-    write_file(tmp_path / "in" / "ada.py", RIGHT)
+    write_file(tmp_path / "in" / "ada.py", RIGHT.replace("FirstValue", "Mine"))
     grade_source(tmp_path, "in")
     rows = grade_source(tmp_path, "in", exercise="hand_over")
     assert list_verdicts(rows) == {"ada.py (replaced)": "passed", "ada.py": "error"}
@@ -110,6 +113,7 @@ def test_table_from_the_first_release_merges(tmp_path):
     rows = grade_source(tmp_path, "class")
     assert rows[f"ada/{DOWNLOAD}"]["marks"] == f"marks for ada/{DOWNLOAD}"
     assert rows[f"bob/{DOWNLOAD} (replaced)"]["verdict"] == "failed"
+    assert rows[f"bob/{DOWNLOAD}"]["marks"] == f"marks for bob/{DOWNLOAD}"
     verdicts = {student: verdict for student, (verdict, _) in read_gradebook(tmp_path / "out").items()}
     passed = dict.fromkeys(["ada", "bob", "dee.py"], "passed")
     assert verdicts == passed | {"Zoé.py": "failed", "cy": "missing", "notes.txt": "missing"}

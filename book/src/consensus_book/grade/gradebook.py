@@ -5,12 +5,13 @@ commands keep their columns, and so does whatever the teacher has added.
 """
 
 import os
+import re
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from consensus_book.grade.grades import GRADES_FILE, GradeTable
+from consensus_book.grade.grades import GRADES_FILE, Grade, GradeTable
 from consensus_book.grade.results import VERDICTS
 from consensus_book.grade.tables import Row, Table, read_table
 
@@ -69,6 +70,7 @@ def update_gradebook(layout: Layout) -> Table:
     columns = {name: _summarize(GradeTable(folder), name) for name, folder in layout.folders.items()}
     students = {student for column in columns.values() for student in column}
     table = read_gradebook(layout.gradebook)
+    _restore_zeros(table, students)
     own_columns = [STUDENT, *columns, PASSED]
     if not table.headings.keys() - own_columns:  # No formula can refer to a position, so the total can stay last.
         table.headings.clear()
@@ -88,6 +90,17 @@ def update_gradebook(layout: Layout) -> Table:
     return table
 
 
+def _restore_zeros(table: Table, students: set[str]) -> None:
+    """Put back the zeros that a spreadsheet has dropped from the start of a student's number."""
+    numbers = defaultdict(list)
+    for student in students - {row[STUDENT] for row in table.rows}:
+        if student.isdigit():
+            numbers[student.lstrip("0") or "0"].append(student)
+    for row in table.rows:
+        if row[STUDENT] not in students and len(numbers[row[STUDENT]]) == 1:
+            row[STUDENT] = numbers[row[STUDENT]].pop()
+
+
 def _is_computed(row: Row, exercises: Collection[str]) -> bool:
     """Return whether a row has nothing that a teacher wrote."""
     if not row[PASSED].isdigit() or any(row[key] for key in row.keys() - {STUDENT, PASSED, *exercises}):
@@ -98,16 +111,25 @@ def _is_computed(row: Row, exercises: Collection[str]) -> bool:
 def _summarize(table: GradeTable, exercise: str) -> dict[str, str]:
     """Return the cell of each student who has a row in an exercise's table."""
     grades = [grade for grade in table.list_grades() if grade.graded_for in ("", exercise)]
-    current = {(each.gradebook_row, each.name) for each in grades if each.is_attempt == "yes" and not each.is_replaced}
-    verdicts = defaultdict(set)
+    verdicts = {grade.gradebook_row.removesuffix("/"): set[str]() for grade in grades if _may_count(grade)}
+    # A replaced row still counts if the rows that took its name are another student's, or have no answer.
+    attempts = [grade for grade in grades if _may_count(grade) and grade.is_attempt == "yes"]
+    latest = {
+        (grade.gradebook_row, grade.name): grade.version for grade in sorted(attempts, key=lambda grade: grade.version)
+    }
+    for grade in attempts:
+        if grade.version == latest[grade.gradebook_row, grade.name]:
+            verdicts[grade.gradebook_row.removesuffix("/")].add(grade.verdict)
+    misnamed = re.compile(rf"({re.escape(exercise)}[^/]*\.py|\.ipynb)\.(txt|json)$", re.IGNORECASE)  # by a browser
     for grade in grades:
-        # A replaced row still counts if the row that took its name is another student's, or has no answer.
-        if grade.is_replaced and ((grade.gradebook_row, grade.name) in current or not grade.graded_from):
-            continue
-        attempts = verdicts[grade.gradebook_row.removesuffix("/")]
-        if grade.is_attempt == "yes":
-            attempts.add(grade.verdict)
-    return {student: _describe(sorted(attempts)) for student, attempts in verdicts.items()}
+        student = grade.gradebook_row.removesuffix("/")
+        if misnamed.search(grade.file) and not verdicts[student]:
+            verdicts[student].add(VERDICTS["unreadable"])
+    return {student: _describe(sorted(each)) for student, each in verdicts.items()}
+
+
+def _may_count(grade: Grade) -> bool:
+    return bool(grade.graded_from) or not grade.is_replaced  # Without its source, a row's student is only a guess.
 
 
 def _describe(verdicts: list[str]) -> str:

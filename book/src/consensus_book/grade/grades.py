@@ -1,19 +1,21 @@
 """An exercise's ``grades.csv``, with a row for each file that was ever graded, and a page for each failure.
 
 New grades are always merged into the table. A file has the row of its name. If another source gave that name to other
-code, the earlier row stays too, marked as replaced.
+code, the earlier grade stays too, in a row that is marked as replaced. Seeing that code again doesn't bring it back.
 """
 
+import math
 import os
 import re
 import shutil
+from hashlib import sha256
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
 from consensus_book.grade.marking import Mark
+from consensus_book.grade.origins import Origin
 from consensus_book.grade.pages import choose_page
 from consensus_book.grade.results import VERDICTS
-from consensus_book.grade.submissions import Origin
 from consensus_book.grade.tables import Row, read_table, to_cell
 
 GRADES_FILE = "grades.csv"
@@ -35,11 +37,29 @@ class Grade(NamedTuple):
     graded_for: str  # the exercise
     graded_from: str  # the source, as a path from the output folder; a folder or a zip file ends with a slash
     code_digest: str
+    seen_digests: str = ""  # the code that each source had last, as PLACE=DIGEST, separated by spaces
 
     @property
     def is_replaced(self) -> bool:
         """Whether other code from another source has taken this row's name."""
         return bool(REPLACED.search(self.file))
+
+    @property
+    def place(self) -> str:
+        """A short text that stands for where the file was, whether it was graded by itself or with its folder."""
+        path = self.graded_from if _is_single(self) else self.graded_from + self.name
+        return f"path:{sha256(Path(os.path.normpath(path)).as_posix().encode()).hexdigest()[:8]}"
+
+    @property
+    def seen(self) -> dict[str, str]:
+        """The digest of the code that each place had last."""
+        return {place: digest for place, _, digest in (each.partition("=") for each in self.seen_digests.split())}
+
+    @property
+    def version(self) -> float:
+        """A number that is larger for the later of two rows with one name."""
+        mark = REPLACED.search(self.file)
+        return int(mark[1] or 1) if mark else math.inf
 
     @property
     def name(self) -> str:
@@ -115,22 +135,39 @@ class GradeTable:
         return Path(os.path.normpath(self._folder.resolve() / grade.graded_from)) if grade.graded_from else None
 
     def merge(self, grade: Grade, page: Path | None) -> str:
-        """Add or update a row, and move `page` into place. Return the name of the row that it replaced, or ""."""
+        """Add or update a row, and move `page` into place. If the file has two versions, say what became of them."""
         row = self._find_row(grade)
-        replaced = ""
+        seen = (_to_grade(row).seen if row else {}) | {grade.place: grade.code_digest}
+        seen_digests = " ".join(f"{place}={digest}" for place, digest in seen.items())
+        notice = ""
         if row and not self._is_update(row, grade):
-            replaced = self._set_aside(row)
-            row = self._find_replaced_row(grade)
-        if row is None:
-            row = dict.fromkeys(self._table.headings, "")
-            self._table.rows.append(row)
+            if self._is_outdated(row, grade):
+                row["seen_digests"] = seen_digests
+                if replaced := self._find_replaced_row(grade):
+                    self._write(replaced, grade._replace(file=replaced["file"]), page)
+                return f"keeps {grade.file} from {row['graded_from']}, which replaced the code that was just graded."
+            notice = f"had another {grade.file}, which is now {self._set_aside(row, grade)}."
+            if row["file"] == grade.file and any(row[key] for key in row.keys() - Grade._fields):
+                notice += " Your own cells stay in the current row, so check them."
+            row = self._rows.get(grade.file)
+        self._write(row or self._add_row(grade.file), grade._replace(seen_digests=seen_digests), page)
+        return notice
+
+    def _add_row(self, file: str) -> Row:
+        row = dict.fromkeys(self._table.headings, "")
+        row["file"] = file
+        self._table.rows.append(row)
+        return row
+
+    def _write(self, row: Row, grade: Grade, page: Path | None) -> None:
+        """Overwrite the grader's cells in a row, and its page."""
         self._rows.pop(row["file"], None)
         self._rows[grade.file] = row
         if earlier_page := self._release_page(row):
             earlier_page.unlink()
         row.update(grade._asdict().items())
-        self._attach_page(row, page, PurePosixPath(grade.file.removeprefix("'")))
-        return replaced
+        name = PurePosixPath(grade.name.removeprefix("'"))
+        self._attach_page(row, page, name.with_stem(name.stem + grade.file.removeprefix(grade.name)))
 
     def _find_row(self, grade: Grade) -> Row | None:
         """Return the row of a file, or of the empty folder or damaged zip file that it has since appeared in."""
@@ -152,37 +189,50 @@ class GradeTable:
             return False
         if earlier.file != grade.file or self._locate(earlier) == self._locate(grade):
             return True
-        if not earlier.graded_from:  # Nothing is known about its code, except for its result.
-            is_same = (earlier.verdict, earlier.class_name) == (grade.verdict, grade.class_name)
-            return is_same or earlier.is_attempt == "no"
-        is_same = (earlier.verdict, earlier.code_digest) == (grade.verdict, grade.code_digest)
+        if not earlier.graded_from:
+            return _has_same_code(earlier, grade) or earlier.is_attempt == "no"
+        is_same = earlier.verdict == grade.verdict and _has_same_code(earlier, grade)
         return is_same and (earlier.gradebook_row == grade.gradebook_row or earlier.is_attempt == "no")
+
+    def _is_outdated(self, row: Row, grade: Grade) -> bool:
+        """Return whether a grade is for code that a row has moved on from, and brings no pass that the row lacks."""
+        current = _to_grade(row)
+        if not _is_same_work(current, grade) or _has_same_code(current, grade):
+            return False
+        replaced = self._find_replaced_row(grade)
+        last_seen = current.seen.get(grade.place)
+        if last_seen not in (None, grade.code_digest):  # The student has changed this file, if only back.
+            return False
+        if not replaced and grade.code_digest not in current.seen.values():
+            return False
+        if grade.verdict != VERDICTS["passed"] or current.verdict == grade.verdict:
+            return True
+        # Unless this very file passed before, the student may have gone back to it, or have fixed what it imports.
+        return bool(last_seen and replaced and replaced["verdict"] == grade.verdict)
 
     def _locate(self, grade: Grade) -> Path | None:
         source = self._find_source(grade)
         return source / grade.name if source and not _is_single(grade) else source
 
-    def _set_aside(self, row: Row) -> str:
-        """Mark a row and its page as replaced, and return its new name."""
-        file = row["file"]
-        mark = " (replaced)"
-        number = 1
-        while file + mark in self._rows:
-            number += 1
-            mark = f" (replaced {number})"
-        self._rows[file + mark] = self._rows.pop(file)
-        row["file"] = file + mark
-        name = PurePosixPath(file.removeprefix("'"))
-        self._attach_page(row, self._release_page(row), name.with_stem(name.stem + mark))
-        return row["file"]
+    def _set_aside(self, row: Row, grade: Grade) -> str:
+        """Keep a row's grade and its page under a name that is marked as replaced, and return that name."""
+        file = self._name_replaced_row(row["file"])
+        earlier = Grade._make(row[column] for column in Grade._fields)._replace(file=file, seen_digests="")
+        page = self._release_page(row)
+        # What the teacher added stays with the student's current work, as it does when one source is graded again.
+        self._write(self._add_row(file) if _is_same_work(_to_grade(row), grade) else row, earlier, page)
+        return file
+
+    def _name_replaced_row(self, file: str) -> str:
+        versions = [_to_grade(row).version for name, row in self._rows.items() if name.startswith(f"{file} (replaced")]
+        number = max(filter(math.isfinite, versions), default=0) + 1
+        return f"{file} (replaced {number})" if number > 1 else f"{file} (replaced)"
 
     def _find_replaced_row(self, grade: Grade) -> Row | None:
-        """Return the row that this very file had before another replaced it, with whatever the teacher added."""
-        for file, row in self._rows.items():
-            is_namesake = file.startswith(f"{grade.file} (replaced") and row["graded_for"] == grade.graded_for
-            if is_namesake and self._locate(_to_grade(row)) == self._locate(grade):
-                return row
-        return None
+        """Return the latest replaced row that has the code of a grade."""
+        rows = [_to_grade(row) for file, row in self._rows.items() if file.startswith(f"{grade.file} (replaced")]
+        matches = [each for each in rows if _is_same_work(each, grade) and _has_same_code(each, grade)]
+        return self._rows[max(matches, key=lambda each: each.version).file] if matches else None
 
     def _release_page(self, row: Row) -> Path | None:
         """Take a row's page from it, and return that file if it is a page within the folder."""
@@ -209,6 +259,18 @@ class GradeTable:
     def save(self) -> None:
         """Write the table."""
         self._table.save()
+
+
+def _is_same_work(earlier: Grade, grade: Grade) -> bool:
+    """Return whether two grades are for one student and one exercise, as far as the earlier one says."""
+    is_same = (earlier.gradebook_row, earlier.graded_for) == (grade.gradebook_row, grade.graded_for)
+    return is_same or not earlier.graded_from
+
+
+def _has_same_code(earlier: Grade, grade: Grade) -> bool:
+    if not earlier.graded_from:  # Nothing is known about its code, except for its result.
+        return (earlier.verdict, earlier.class_name) == (grade.verdict, grade.class_name)
+    return earlier.code_digest == grade.code_digest
 
 
 def _is_single(grade: Grade) -> bool:

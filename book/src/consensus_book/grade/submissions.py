@@ -5,7 +5,6 @@ a student is a folder or a file at the top of it. Sources that were graded befor
 one again updates the same rows.
 """
 
-import re
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 from contextlib import ExitStack
@@ -13,18 +12,8 @@ from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
 from consensus_book.grade.files import Entry, describe_file, is_collection, list_files
+from consensus_book.grade.origins import HANDOUTS, Origin, is_anonymous, match_rows, separate_students
 from consensus_book.grade.tables import to_cell
-
-HANDOUTS = ("challenges", "homework")  # the notebooks that the book and its teaching guide have students hand in
-
-
-class Origin(NamedTuple):
-    """Where the file in a row came from."""
-
-    name: str  # as a table shows it
-    student: str  # as a table shows it; that of a folder ends with a slash
-    source: Path | None  # None if the row doesn't say
-    is_single: bool  # whether `source` is the file itself
 
 
 class Submission(NamedTuple):
@@ -41,9 +30,9 @@ def find_submissions(
     """List a source. `earlier` are the rows so far, and `exercises` the names that Download may have given a file."""
     path = path.parent.resolve() / path.name if path.is_file() else path.resolve()
     if folder := _find_graded_folder(path, earlier):
-        part = to_cell(path.relative_to(folder).as_posix())
-        everything = _assign_students(folder, list_files(folder, excluded, cleanup), earlier, exercises)
-        submissions = [each for each in everything if PurePosixPath(each.origin.name).is_relative_to(part)]
+        entries = list_files(folder, excluded, cleanup)
+        everything = zip(entries, _assign_students(folder, entries, earlier, exercises))
+        submissions = [each for entry, each in everything if (folder / entry.name).is_relative_to(path)]
         if submissions:
             return submissions
     if is_collection(path):
@@ -84,7 +73,8 @@ def _assign_students(
         own_files[student].append(file)
         origin = Origin(to_cell(entry.name.as_posix()), to_cell(student), source, is_single=False)
         submissions.append(Submission(origin, file, own_files[student]))
-    return submissions
+    origins = separate_students(source, [each.origin for each in submissions], earlier, exercises)
+    return [each._replace(origin=origin) for each, origin in zip(submissions, match_rows(origins, earlier))]
 
 
 def _find_wrapper(entries: list[Entry], earlier: Sequence[Origin]) -> PurePosixPath:
@@ -124,8 +114,7 @@ def _name_single_file(path: Path, earlier: Sequence[Origin], exercises: Collecti
 
 def _needs_folder(path: Path, earlier: Sequence[Origin], exercises: Collection[str]) -> bool:
     """Return whether it takes a file's folder to say whose it is, as when every student's file has the same name."""
-    stem = re.sub(r" ?\(\d+\)$", "", path.stem)  # Browsers number the downloads that have the same name.
-    if stem in (*exercises, *HANDOUTS):
+    if is_anonymous(path.name, exercises):
         return True
     folder = to_cell(f"{path.parent.name}/")
     in_folders = [origin for origin in earlier if origin.student.endswith("/")]
