@@ -7,6 +7,7 @@ import nbformat
 import pytest
 
 from consensus_book.exercises import CATALOG
+from consensus_book.grade.others import find_other_exercise
 from tests.book_package.grade.homework import (
     MISTAKE,
     build_zip,
@@ -62,6 +63,30 @@ def test_each_student_has_a_row_and_each_exercise_a_column(tmp_path):
         assert run_command(tmp_path, OTHER, f"{student}/{OTHER}.py", *options).returncode == 0
         expected[student] = ["not graded", "passed", "1", ""]
     assert read_gradebook(tmp_path / "grades") == expected
+
+
+@pytest.mark.ci
+def test_renamed_answer_is_an_attempt_at_its_own_exercise_alone(tmp_path):
+    files = {"cy/ex1.py": RIGHT, "cy/ex4.py": f"{CATALOG[OTHER].starter}\n{read_solution(OTHER)}", "di/ex1.py": MISTAKE}
+    write_files(tmp_path / "in", files | {f"ed/{OTHER}.py": RIGHT})
+    run_command(tmp_path, BOTH, "in")
+    expected = {"cy": ["passed", "passed", "2"], "di": ["failed", "missing", "0"], "ed": ["missing", "error", "0"]}
+    assert read_gradebook(tmp_path / "grades") == expected
+
+
+@pytest.mark.parametrize(
+    ("code", "has_passed", "other"),
+    [
+        (str(CATALOG["tie_break"].starter), True, "tie_break"),
+        ("class MyPaxos(Node):\n    x = = 1", False, "write_paxos"),
+        ("class MyPaxos(Node): pass", True, None),
+        ("class Mine(Handover): pass", False, "hand_over"),
+        ("class Round(TidyVote): pass", False, None),
+        ("class Mine(Node): pass", False, None),
+    ],
+)
+def test_answer_to_another_exercise_is_recognized_by_its_classes(code, has_passed, other):
+    assert find_other_exercise(code, CATALOG["off_by_one"], CATALOG.values(), has_passed) is CATALOG.get(other)
 
 
 @pytest.mark.ci

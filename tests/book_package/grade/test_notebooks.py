@@ -36,6 +36,13 @@ SUBCLASS = "class Mine(FirstValue):\n    pass\n"
 TYPO = RIGHT.replace("self.decide(", "self.decied(")
 ENDLESS = RIGHT.replace("self.decide(value)", "while True: pass")
 IMPORTS, _, CLASSES = RIGHT.partition("\n")
+
+
+def rewrite_module(first, second):
+    cells = ["%load_ext autoreload\n%autoreload 2", f"%%writefile mine.py\n{first}", "import mine"]
+    return [*cells, f"%%writefile mine.py\n{second}", write_check("mine.FirstValue")]
+
+
 # The cells and the verdict, which is also a real kernel's.
 NOTEBOOKS = {
     "right_base": ([RIGHT, SUBCLASS + write_check("Mine")], "passed"),
@@ -61,6 +68,12 @@ NOTEBOOKS = {
     "wrapped": ([f"%%capture\n{RIGHT}", f"%%time{CHECK}"], "passed"),
     "reset": ([WRONG + CHECK, f"%reset -f\nfor _ in 'ab': pass\n{RIGHT}{CHECK}"], "passed"),
     "writes_a_module": ([f"%%writefile mine.py\n{RIGHT}", f"from mine import *{CHECK}"], "passed"),
+    "makes_a_folder": (
+        ["!mkdir -p src", f"%%writefile src/mine.py\n{RIGHT}", f"from src.mine import *{CHECK}"],
+        "passed",
+    ),
+    "autoreload_fixed": (rewrite_module(MISTAKE, RIGHT), "passed"),
+    "autoreload_broken": (rewrite_module(RIGHT, MISTAKE), "failed"),
     "runs_a_script": ([f"%%writefile script.py\n{WRONG}{CHECK}", RIGHT + CHECK, "%run script.py"], "failed"),
     "awaits": ([f"import asyncio\nawait asyncio.sleep(0)\n{RIGHT}{CHECK}"], "passed"),
     "last_value": ([f"{RIGHT}\nFirstValue", f"Mine = _{write_check('Mine')}"], "passed"),
@@ -204,7 +217,7 @@ def test_books_example_never_takes_the_place_of_an_answer(tmp_path):
         "edited/a.ipynb": edited,
     }
     write_files(tmp_path / "in", files)
-    grade_source(tmp_path, "in")
+    assert "book's example, so the stored answer" in grade_source(tmp_path, "in")["stored/a.ipynb"]["why"]
     passed = ["passed", "1"]
     expected = {"stored": passed, "above": passed, "beside": passed, "edited": ["error", "0"]}
     assert read_gradebook(tmp_path / "out") == expected

@@ -18,6 +18,7 @@ from consensus_book.grade.answers import METADATA_VERSION, Answer, Cell, find_na
 from consensus_book.grade.cells import find_definitions, find_examples, is_same_code, select_cells
 from consensus_book.grade.files import MAX_FILE_SIZE, Entry, describe_file
 from consensus_book.grade.jobs import CellJob, Job
+from consensus_book.grade.others import find_other_exercise
 from consensus_book.grade.references import Assignment
 from consensus_book.grade.results import Result, add_note, refuse, skip
 from consensus_book.grade.submissions import Submission
@@ -85,7 +86,11 @@ class Task:
         if result and self._has_graded_a_cell:
             return add_note(result, "The class that a cell checks was graded, and not the answer stored by the editor.")
         stored = self._grade_code(self._answer.code)
-        return add_note(stored, "No cell got as far as a check, so the stored answer was graded.") if result else stored
+        if result:
+            return add_note(stored, "No cell got as far as a check, so the stored answer was graded.")
+        if self._examples:
+            return add_note(stored, "No cell checks a class but the book's example, so the stored answer was graded.")
+        return stored
 
     def _run_job(self, cells: list[Cell], code: str = "") -> Ending:
         job = Job(
@@ -115,7 +120,14 @@ class Task:
             if others:
                 why = f"It was exported from a notebook that checks {others[0]}, but not {self._name}."
                 return skip(NO_ANSWER, f"{why} An export leaves out the editor's code, so hand in the notebook.")
-        return self._grade_code(code)
+        result = self._grade_code(code)
+        known = self._assignment.known
+        if find_named_exercises(self._submission.file, known):
+            return result
+        if other := find_other_exercise(code, self._assignment.exercise, known.values(), result["kind"] == "passed"):
+            why = f"It has that exercise's class, {other.class_name}. If it is for {self._name}, name it"
+            return skip(f"The file is for {other.name}", f"{why} {self._name}.py.")
+        return result
 
     def _grade_cells(self) -> Result | None:
         """Return the result of the last check, or else what kept the cells from reaching one, if anything did."""
