@@ -28,7 +28,7 @@ from consensus_lab.model.values.decisions import is_same_decision, show_decision
 from consensus_lab.model.values.snapshots import copy_value, strict_equal
 from consensus_lab.model.values.text import short_repr
 
-MAX_NODES = 100_000
+MAX_NODES = 1_000
 OPTIONS = ("network", "links", "atomic_broadcast", "names", "halt_on_error")  # stored under their own names
 
 
@@ -97,7 +97,7 @@ class Parameters:
             value = copy_value(planned[node], f"the proposal of node {node}")
             self.validate_proposal(node, value)
             self.proposals[node] = value
-        for cls in self.classes:
+        for cls in dict.fromkeys(self.classes):
             record_use(cls)
 
     def __setattr__(self, name: str, value: object) -> None:
@@ -175,22 +175,20 @@ class Parameters:
             raise ProtocolError(f"{proposer}: proposals must not contain Unicode surrogates, got {value!r}")
         if not handles_proposals(cls):
             raise ProtocolError(f"{proposer}: cannot propose {value!r}; define propose(self, value)")
-        for other in *earlier, *self.proposals.values():
-            # For example, 1 and True. A protocol's `==` would confuse them, but Agreement would not.
-            if value == other and not is_same_decision(value, other):
-                both = f"{show_decision(value, [other])} and {show_decision(other, [value])}"
-                raise ProtocolError(f"{both} are both proposed, but Python treats them as equal; change one of them")
+        # The others have passed this test, so the first equal one stands for them all.
+        other = next((other for other in (*earlier, *self.proposals.values()) if value == other), None)
+        # For example, 1 and True. A protocol's `==` would confuse them, but Agreement would not.
+        if other is not None and not is_same_decision(value, other):
+            both = f"{show_decision(value, [other])} and {show_decision(other, [value])}"
+            raise ProtocolError(f"{both} are both proposed, but Python treats them as equal; change one of them")
 
 
 def _parse_classes(protocol: Any, n: object) -> tuple[type[Node], ...]:
     """Return the class of each node."""
-    classes: tuple[Any, ...] = ()
-    if issubclass(type(protocol), (list, tuple)):
-        classes = tuple(protocol)
-    elif is_int(n):
-        classes = (protocol,) * min(n, MAX_NODES + 1)  # enough to be rejected below, without running out of memory
-    if len(classes) > MAX_NODES:
-        raise ProtocolError(f"a system can have at most {MAX_NODES:,} nodes; pass a smaller n")
+    is_list = issubclass(type(protocol), (list, tuple))
+    count = len(protocol) if is_list else n if is_int(n) else 0
+    require(count <= MAX_NODES, f"a system can have at most {MAX_NODES:,} nodes", count, "use fewer nodes")
+    classes: tuple[Any, ...] = tuple(protocol) if is_list else (protocol,) * max(count, 0)
     is_consistent = n is None or (is_int(n) and n == len(classes))
     require(is_consistent, "n must be a positive integer (the number of classes, if protocol is a list)", n)
     if not classes:
