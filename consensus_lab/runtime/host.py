@@ -29,7 +29,7 @@ from consensus_lab.model.values import Value
 from consensus_lab.runtime.node_process import HostSettings
 from consensus_lab.runtime.registry import ClassRegistry, import_class
 from consensus_lab.runtime.storage import Storage
-from consensus_lab.runtime.transport import MAX_BUFFER_BYTES, Link, Listener
+from consensus_lab.runtime.transport import Link, Listener
 
 
 class Host:
@@ -84,13 +84,13 @@ class Host:
         result = error = None
         if action == "propose":
             result = self._propose(decode_value(argument, self._registry))
-        elif action == "state":
-            result = self._encode_fields(argument)
-        elif action == "import":
-            try:
+        try:  # these requests run no handler, so the node can carry on if they fail
+            if action == "state":
+                result = self._encode_fields(argument)
+            elif action == "import":
                 self._registry.register(import_class(*argument))
-            except ProtocolError as failure:
-                error = str(failure)
+        except ProtocolError as failure:
+            error = str(failure)
         self._effects.append(partial(self._report, "reply", request_id, result, error))
         self._schedule_flush()
 
@@ -179,7 +179,7 @@ async def serve(settings: HostSettings, report: Callable[..., None]) -> None:
     threading.Thread(target=_read_requests, args=(loop, host), daemon=True).start()
     # `call_soon` runs each delivery outside the connection's task, so that its errors reach the exception handler.
     listener = Listener(token, node_id, partial(loop.call_soon, host.receive))
-    server = await asyncio.start_server(listener.serve, sock=sockets[node_id], limit=MAX_BUFFER_BYTES)
+    server = await asyncio.start_server(listener.serve, sock=sockets[node_id], limit=sys.maxsize)  # any length
     await asyncio.gather(server.serve_forever(), *(link.maintain() for link in links.values()))
 
 

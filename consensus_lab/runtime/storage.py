@@ -53,6 +53,7 @@ class Storage:
         db = sqlite3.connect(path, isolation_level=None)
         self._db = db
         try:
+            db.execute("PRAGMA fullfsync = ON")  # without this, macOS leaves a synced write in the drive's cache
             db.executescript("PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL")
             if not min_saves:
                 db.executescript(SCHEMA)
@@ -110,7 +111,7 @@ class Storage:
         rows: dict[str, list[Value]] = {}
         for name, text in self._db.execute("SELECT field, value FROM durable ORDER BY field, position"):
             rows.setdefault(name, []).append(decode_value(json.loads(text), classes))
-        return {name: _join(head, items) for name, (head, *items) in rows.items()}
+        return {name: type(head)(items) if items else head for name, (head, *items) in rows.items()}  # undo `_split`
 
 
 def _split(value: Value) -> tuple[Value, Sequence[Value]]:
@@ -120,11 +121,6 @@ def _split(value: Value) -> tuple[Value, Sequence[Value]]:
     if type(value) is list:
         return [], value
     return value, ()
-
-
-def _join(head: Value, items: list[Value]) -> Value:
-    """Undo `_split`."""
-    return type(head)(items) if items else head
 
 
 def _is_same(new: Value, old: Value) -> bool:

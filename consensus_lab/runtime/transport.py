@@ -22,7 +22,7 @@ ACCEPTED = b"\x01"
 HANDSHAKE_TIMEOUT = 2.0  # seconds
 MAX_UNAUTHENTICATED = 32  # beyond this, the oldest pending connection is closed
 RETRY_DELAY = 0.05  # seconds between connection attempts
-MAX_BUFFER_BYTES = 64_000_000  # per connection; messages that don't fit are lost
+MAX_BUFFER_BYTES = 64_000_000  # waiting per peer; beyond this, messages are lost, but one of any length can be sent
 MAX_BACKLOG = 1_000  # messages kept for a peer that is not connected; older ones are lost
 
 
@@ -42,7 +42,7 @@ class Listener:
 
     async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         """Handle one connection until it closes. This is the callback for `asyncio.start_server`."""
-        with closing(writer), suppress(OSError, EOFError, asyncio.LimitOverrunError):
+        with closing(writer), suppress(OSError, EOFError):
             sender = await self._authenticate(reader, writer)
             while True:
                 self._receive(sender, await reader.readuntil())
@@ -81,6 +81,8 @@ class Link:
     def send(self, line: bytes) -> None:
         """Send a line now, or when the peer is next connected."""
         if self._writer is None or self._writer.is_closing():
+            while sum(map(len, self._backlog)) >= MAX_BUFFER_BYTES:
+                self._backlog.popleft()
             self._backlog.append(line)
         elif self._writer.transport.get_write_buffer_size() < MAX_BUFFER_BYTES:
             self._writer.write(line)

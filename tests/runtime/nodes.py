@@ -2,6 +2,7 @@
 
 from consensus_lab import Message, Node
 from consensus_lab.protocols.replication.clients import Client
+from tests.model.nesting import nest
 
 
 class Note(Message):
@@ -123,3 +124,25 @@ class ListsSet(Node):
 
     def receive(self, sender, message):
         pass
+
+
+class Evaluator(Node):
+    """Builds a deep or a long value, and sends it to node 1, which decides the first kind and measures the second."""
+
+    length: int = 0
+
+    def propose(self, value):
+        kind, size = value
+        self.send(1, Note(nest(size) if kind == "deep" else "x" * size))
+
+    def receive(self, sender, message):
+        if isinstance(message.text, str):
+            self.length = len(message.text)
+        else:
+            self.decide(message.text)
+
+
+class Imaginary(Recorder):
+    """Has a field that JSON can't hold."""
+
+    root: complex = 1j
