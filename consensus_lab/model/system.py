@@ -109,6 +109,7 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
 
     # These are the only attributes that change; `Parameters.__setattr__` rejects names without an underscore.
     _space: StateSpace | None = None  # the current space, which `_get_space` creates on first use
+    _created_fields: dict[type, dict[str, None]]  # the fields of each class after `start`, in that space
     _is_memoizing = False  # True inside `memoize`, where a new run keeps the space and edits aren't looked for
 
     def __getstate__(self) -> dict[str, Any]:
@@ -198,11 +199,11 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
         """
         node = self.validate_node_id(node)
         memo = self._get_space().memo
-        fields: dict[str, Value] = {}
-        for peer in self.nodes:
-            if self.classes[peer] is self.classes[node]:
-                fields |= dict.fromkeys(memo.start(peer).local.snapshot.names)
-        return fields | memo.get_blank(node).copy_fields()
+        cls = self.classes[node]
+        if cls not in self._created_fields:
+            states = [memo.start(peer).local.snapshot for peer in self.nodes if self.classes[peer] is cls]
+            self._created_fields[cls] = {name: None for state in states for name in state.names}
+        return self._created_fields[cls] | memo.get_blank(node).copy_fields()
 
     @contextmanager
     def memoize(self) -> Generator[None]:
@@ -305,6 +306,7 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
             self._forget()
             space = StateSpace(self)
             self._space = space
+            self._created_fields = {}
         return space
 
     def _forget(self) -> None:

@@ -69,6 +69,7 @@ class Parcel:
     data: bytes
     sender: str
     token: bytes  # differs for each search, so that a worker loads the data afresh
+    seconds: float | None  # the time limit, which a worker counts from when it loads the data
 
 
 class Reply(NamedTuple):
@@ -82,7 +83,7 @@ def run_in_executor(
     batch: Batch, ranges: Iterable[range], deadline: Deadline, executor: Executor
 ) -> Generator[BatchResult]:
     """Submit `batch` with each range of schedule numbers until the deadline, and yield the results in order."""
-    parcel = _pack(batch)
+    parcel = _pack(batch, deadline)
     pending: deque[tuple[range, Future[Reply]]] = deque()
 
     def collect() -> BatchResult:
@@ -92,7 +93,7 @@ def run_in_executor(
         with _require_worker(numbers):
             reply = future.result(timeout)
         pending.popleft()
-        return _confirm(replace(batch, numbers=numbers), reply)
+        return _confirm(replace(batch, numbers=numbers), reply, deadline)
 
     try:
         for numbers in ranges:
@@ -122,7 +123,7 @@ def _add_cache(function: Callable[..., Any], options: dict[str, Any]) -> Callabl
     return lru_cache(**options)(function)
 
 
-def _pack(batch: Batch) -> Parcel:
+def _pack(batch: Batch, deadline: Deadline) -> Parcel:
     file = io.BytesIO()
     try:
         _Pickler(file).dump((batch, _list_definitions(batch.system, batch.properties)))
@@ -131,7 +132,7 @@ def _pack(batch: Batch) -> Parcel:
             f"the protocol and its properties must be serializable to reach the workers, got {format_error(error)}; "
             "if they use a lock, a file or singledispatch, move that code to a module that the workers can import"
         ) from error
-    return Parcel(file.getvalue(), _name_process(), os.urandom(16))
+    return Parcel(file.getvalue(), _name_process(), os.urandom(16), deadline.remaining)
 
 
 @contextmanager
@@ -154,15 +155,15 @@ def _require_worker(numbers: range) -> Generator[None]:
         ) from error
 
 
-def _confirm(batch: Batch, reply: Reply) -> BatchResult:
+def _confirm(batch: Batch, reply: Reply, deadline: Deadline) -> BatchResult:
     """Return the result of a batch, after checking it in this process if the reply calls for that."""
-    is_first = batch.numbers.start == 0  # it is always repeated, to show that the workers run what this process would
-    if reply.coverage is not None and not is_first:
+    is_first = batch.numbers.start == 0  # it is repeated, to show that the workers run what this process would
+    if reply.coverage is not None and (not is_first or deadline.remaining == 0):
         return BatchResult(None, reply.coverage)
-    result = check_batch(batch)
+    result = check_batch(batch, Deadline() if reply.failure else deadline)
     if result.counterexample is None and reply.failure:
         difference = f"a worker reported {reply.failure}, which doesn't happen here"
-    elif reply.coverage is not None and result != BatchResult(None, reply.coverage):
+    elif reply.coverage is not None and deadline.remaining != 0 and result != BatchResult(None, reply.coverage):
         difference = "a worker's runs differ from those here"
     else:
         return result
@@ -182,10 +183,10 @@ def _check_in_worker(parcel: Parcel, numbers: range) -> Reply:
     if parcel.sender == _name_process():
         return Reply()
     with _lock:
-        batch = _unpack(parcel)
+        batch, deadline = _unpack(parcel)
         try:
             with collect_less_garbage():
-                result = check_batch(replace(batch, numbers=numbers))
+                result = check_batch(replace(batch, numbers=numbers), deadline)
         except Exception as error:
             return Reply(failure=format_error(error))
     if result.counterexample is not None:
@@ -194,8 +195,8 @@ def _check_in_worker(parcel: Parcel, numbers: range) -> Reply:
 
 
 @lru_cache(maxsize=1)
-def _unpack(parcel: Parcel) -> Batch:
-    """Load a batch. Raise ProtocolError unless its code is the same as the sender's."""
+def _unpack(parcel: Parcel) -> tuple[Batch, Deadline]:
+    """Load a batch, and start its clock. Raise ProtocolError unless its code is the same as the sender's."""
     forget_uses()  # A forked worker inherits the sender's classes, and copies of them must not count as redefinitions.
     try:
         batch, expected = cloudpickle.loads(parcel.data)
@@ -212,7 +213,7 @@ def _unpack(parcel: Parcel) -> Batch:
             )
     _memo.close()
     _memo.enter_context(batch.system.memoize())
-    return batch
+    return batch, Deadline(parcel.seconds)
 
 
 def _list_definitions(system: System, properties: Sequence[Property]) -> list[Definition]:

@@ -53,7 +53,7 @@ class Search:
         self.expanded = 0
         self.add_root(root)
 
-    def expand(self, max_states: float = inf, count: float = inf, deadline: Deadline | None = None) -> None:
+    def expand(self, max_states: float = inf, count: float = inf, deadline: Deadline = Deadline()) -> None:
         """Expand up to `count` configurations, but stop short of finding more than `max_states` in all.
 
         To *expand* a configuration is to apply each of its moves and queue the results that are new.
@@ -64,8 +64,7 @@ class Search:
         if len(queue) < len(parents):  # Ctrl-C came between the two statements that record a new configuration
             queue.append(next(reversed(parents)))
         while self.expanded < len(queue) and self.expanded < end:
-            if deadline:
-                deadline.check()
+            deadline.check()
             vector = queue[self.expanded]
             for move in self.list_moves(vector):
                 after = advance(vector, move)
@@ -74,6 +73,7 @@ class Search:
                         return
                     parents[after] = vector
                     queue.append(after)
+                    deadline.check()  # with many nodes, one configuration has thousands of successors
             self.expanded += 1
 
     def __len__(self) -> int:
@@ -135,7 +135,7 @@ class Search:
         """Return a schedule that follows a path."""
         events = []
         for source, target in pairwise(path):
-            events.append(next(move.event for move, after in self.list_steps(source) if after == target))
+            events.append(next(move.event for move in self.list_moves(source) if advance(source, move) == target))
         return events
 
     def find_reachable(
