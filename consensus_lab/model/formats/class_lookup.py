@@ -18,7 +18,7 @@ from types import SimpleNamespace
 from typing import Any, TypeVar
 
 from consensus_lab.model.engine.shared_state import SharedState
-from consensus_lab.model.errors import ProtocolError, as_tuple
+from consensus_lab.model.errors import as_tuple, require
 from consensus_lab.model.formats.json_values import Json, make_error, require_valid
 from consensus_lab.model.introspection.source import unwrap
 from consensus_lab.model.messages import Message
@@ -42,14 +42,9 @@ class ClassResolver:
     """Resolver for the class names in a serialized run."""
 
     def __init__(self, protocol: Protocols | None) -> None:
-        preferred: tuple[Any, ...]
-        if isinstance(protocol, type):
-            preferred = (protocol,)
-        else:
-            preferred = as_tuple(protocol or (), PROTOCOL_REQUIREMENT)
+        preferred = (protocol,) if isinstance(protocol, type) else as_tuple(protocol or (), PROTOCOL_REQUIREMENT)
         for cls in preferred:
-            if not is_protocol(cls):
-                raise ProtocolError(f"{PROTOCOL_REQUIREMENT}, got {short_repr(cls)}")
+            require(is_protocol(cls), PROTOCOL_REQUIREMENT, cls)
         self._protocols: dict[str, type[Node]] = {}
         for cls in [*_find_subclasses(Node), *_registered, *preferred]:  # a later one takes precedence
             without_arguments, _ = split_arguments(cls)
@@ -105,10 +100,7 @@ class ClassResolver:
     def _is_dependency(self, name: str) -> bool:
         """Return whether one of the protocol's modules imports anything from the module `name`."""
         modules = [sys.modules[module] for module in self._modules if module in sys.modules]
-        for module in modules:
-            if any(getattr(value, "__module__", None) == name for value in vars(module).values()):
-                return True
-        return False
+        return any(getattr(value, "__module__", None) == name for module in modules for value in vars(module).values())
 
 
 def collect_value_classes(protocols: Iterable[type[Node]]) -> dict[str, type]:

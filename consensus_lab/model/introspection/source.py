@@ -103,15 +103,8 @@ def _find_lambda_body(code: CodeType, namespace: dict[str, Any]) -> str | None:
     bodies: list[str] = []
     for node in ast.walk(tree):
         if isinstance(node, ast.Lambda) and node.lineno == code.co_firstlineno:
-            if all(_get_start(node) <= position <= _get_end(node) for position in positions):
+            end = node.end_lineno or node.lineno, node.end_col_offset or node.col_offset
+            if all((node.lineno, node.col_offset) <= position <= end for position in positions):
                 bodies.append(ast.get_source_segment(source, node.body) or "")
     smallest = min(bodies, key=len, default="")
     return " ".join(smallest.split())
-
-
-def _get_start(node: ast.expr) -> tuple[int, int]:
-    return node.lineno, node.col_offset
-
-
-def _get_end(node: ast.expr) -> tuple[int, int]:
-    return node.end_lineno or node.lineno, node.end_col_offset or node.col_offset

@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from typing import TypeVar, get_args
 
-from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.errors import ProtocolError, require
 from consensus_lab.model.system import System
 from consensus_lab.viz.scene.types import Scene
 from consensus_lab.widgets.figure.moments import Moment
@@ -18,15 +18,13 @@ MAX_NODES_WITH_FIELDS = 12  # on the ring
 def check_view(view: View | None, fields: Fields, systems: Sequence[System]) -> None:
     """Check that a view exists, and has room for the nodes and their fields."""
     size = max(system.n for system in systems)
-    if view == "cards" and size > MAX_CARDS:
-        raise ProtocolError(f'cards show at most {MAX_CARDS} nodes, got {size}; use view="ring"')
+    require(view != "cards" or size <= MAX_CARDS, f"cards show at most {MAX_CARDS} nodes", size, 'use view="ring"')
     if fields and size > MAX_NODES_WITH_FIELDS and view in (None, "ring", "cluster"):
         raise ProtocolError(
             f'a ring shows fields for at most {MAX_NODES_WITH_FIELDS} nodes, got {size}; use view="spacetime", or '
             "omit fields and click a node to see them"
         )
-    if view not in (None, *get_args(View)):
-        raise ProtocolError(f"view must be one of {', '.join(map(repr, get_args(View)))}, got {view!r}")
+    require(view in (None, *get_args(View)), f"view must be one of {', '.join(map(repr, get_args(View)))}", view)
 
 
 def check_scene(scene: Scene, options: FigureOptions) -> None:
@@ -48,8 +46,7 @@ def find_observer(name: str | None, system: System, narrations: Sequence[Sequenc
     is_required = any(moment.observed for narration in narrations for moment in narration)
     if name is None and not is_required:
         return None
-    if name not in system.names:
-        raise ProtocolError(f"observer must be one of the nodes {', '.join(system.names)}, got {name!r}")
+    require(name in system.names, f"observer must be one of the nodes {', '.join(system.names)}", name)
     return system.names.index(name)
 
 
@@ -64,11 +61,9 @@ def find_cliffhanger(cliffhanger: int | None, count: int) -> int | None:
     """Return the index from 0 of the cliffhanger, which must leave at least one of `count` moments to reveal."""
     if cliffhanger is None:
         return None
-    if type(cliffhanger) is not int or not -count <= cliffhanger < count or cliffhanger % count == count - 1:
-        raise ProtocolError(
-            f"'cliffhanger' must be the index of one of the {count} moments other than the last, got {cliffhanger!r}; "
-            "-2 hides only the last"
-        )
+    is_valid = type(cliffhanger) is int and -count <= cliffhanger < count and cliffhanger % count != count - 1
+    requirement = f"'cliffhanger' must be the index of one of the {count} moments other than the last"
+    require(is_valid, requirement, cliffhanger, "-2 hides only the last")
     return cliffhanger % count
 
 
@@ -80,7 +75,7 @@ def list_roles(roles: Mapping[str, str] | None, system: System) -> list[str]:
 def list_fields(fields: Fields, systems: Sequence[System]) -> list[list[str] | None]:
     """Return the names of the fields to show for each node, or None for its defaults."""
     by_name = fields if isinstance(fields, Mapping) else dict.fromkeys(systems[0].names, fields)
-    known = _list_known_fields(systems)
+    known = list(dict.fromkeys(name for system in systems for i in system.nodes for name in system.default_fields(i)))
     by_node: list[list[str] | None] = []
     for chosen in _list_by_node("fields", by_name, systems[0], default=None):
         if chosen is None:
@@ -88,22 +83,12 @@ def list_fields(fields: Fields, systems: Sequence[System]) -> list[list[str] | N
             continue
         names = [chosen] if isinstance(chosen, str) else list(chosen)
         for name in names:
-            if name not in known:
-                raise ProtocolError(f"fields must be among {', '.join(known)}, got {name!r}")
+            require(name in known, f"fields must be among {', '.join(known)}", name)
         by_node.append(names)
     return by_node
 
 
-def _list_known_fields(systems: Sequence[System]) -> list[str]:
-    names: list[str] = []
-    for system in systems:
-        for node in system.nodes:
-            names += system.default_fields(node)
-    return list(dict.fromkeys(names))
-
-
 def _list_by_node(option: str, by_name: Mapping[str, T], system: System, default: T) -> list[T]:
     for name in by_name:
-        if name not in system.names:
-            raise ProtocolError(f"the keys of {option} must be among the nodes {', '.join(system.names)}, got {name!r}")
+        require(name in system.names, f"the keys of {option} must be among the nodes {', '.join(system.names)}", name)
     return [by_name.get(name, default) for name in system.names]
