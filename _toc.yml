@@ -54,5 +54,6 @@ parts:
           - file: book/reference/api/widgets
           - file: book/reference/api/system_model
           - file: book/reference/api/rules
+          - file: book/reference/api/limits
           - file: book/reference/api/environments
       - file: book/references
