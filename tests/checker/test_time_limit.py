@@ -1,4 +1,4 @@
-"""Searches keep to `seconds` however many nodes there are. Here, the clock advances only when a handler is called."""
+"""Searches keep to `seconds` however many nodes there are. Here, the clock counts work instead of time."""
 
 from concurrent.futures import Executor, Future
 from contextlib import suppress
@@ -67,11 +67,14 @@ def test_assignments_that_were_not_searched_keep_a_property_from_holding(calls):
     assert all("2 of 2" in report.coverage for report in results if report) and not results[0]
 
 
-@pytest.mark.parametrize("seed", range(6))
-def test_fuzz_stops_within_a_schedule(seed, calls):
+def test_fuzz_stops_within_a_schedule(monkeypatch):
+    steps = []  # those that are taken, and the proposals that a scheduler only tries
+    sample = System.sample
+    monkeypatch.setattr(System, "sample", lambda *arguments: steps.append(None) or sample(*arguments))
+    set_clock(monkeypatch, lambda: len(steps))
     with suppress(ProtocolError):  # nothing was tested
-        fuzz(build_vote(), seconds=2.2 * N, seed=seed)
-    assert len(calls) <= 2.2 * N + 2 + 2 * N  # explaining the result starts the nodes again
+        fuzz(build_vote(), seconds=5)
+    assert len(steps) == 5
 
 
 def test_worker_stops_within_a_batch(calls, monkeypatch):
