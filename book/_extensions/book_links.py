@@ -37,6 +37,7 @@ TEXTUAL_CITATION = re.compile(r"\[([^][]+) \(\d{4}\)\]\((https?://[^)]+)\)")
 GLOSSARY_LINK = re.compile(r"\[([^][]+)\]\([./]*glossary\.md#([^)]+)\)")
 EDIT_LINK = re.compile(r"\[([^][]+)\]\(([\w./]+)\.ipynb(#edit=[\w-]+)\)")
 FRAGMENT = re.compile(r"(\]\([^():#\s]*#)([^)\s]+)")
+CODE_OR_MATH = re.compile(r"(`+[^`]+`+|\$[^$]+\$)")
 BIBLIOGRAPHY_LINK = "The entries are in [references.bib](references.bib)."
 
 logger = logging.getLogger(__name__)
@@ -120,11 +121,19 @@ def split_sections(text):
     return sections
 
 
+def escape_term(term: str) -> str:
+    """Hide each " : " from Sphinx, which would take the rest of the term for a key in its index."""
+    parts = CODE_OR_MATH.split(term)
+    parts[::2] = [text.replace(" : ", r" \: ") for text in parts[::2]]
+    parts[1::2] = [code.replace(" : ", "\N{NO-BREAK SPACE}: ") for code in parts[1::2]]  # These have no escapes.
+    return "".join(parts)
+
+
 def format_glossary(entries):
     """Return a glossary directive. A term with no definition is a synonym of the next."""
     content = ""
     for entry in entries:
-        content += f"{entry.term}\n"
+        content += f"{escape_term(entry.term)}\n"
         if definition := entry.body.strip():
             content += f"{indent(definition, '  ')}\n\n"
     fence = "```"

@@ -68,7 +68,7 @@ def split_prose(doctree):
         entry += addnodes.index(entries=[("single", spelling, "", "main", None) for spelling in spellings])
         entry.parent.remove(entry)
         yield terms[0]["ids"][0], heading, entry
-    for section in reversed(list(prose.findall(nodes.section))):
+    for section in reversed(list(prose.findall(has_heading))):
         section.parent.remove(section)
         yield section["ids"][0], section.next_node(nodes.title).astext(), section
 
@@ -76,6 +76,11 @@ def split_prose(doctree):
 def is_code(node):
     is_cell = isinstance(node, nodes.container) and "cell" in node["classes"]
     return is_cell or isinstance(node, nodes.literal_block | nodes.doctest_block)
+
+
+def has_heading(node: nodes.Node) -> bool:
+    """Return whether a node is a section with a title. The body of a theorem from sphinx-proof is one without."""
+    return isinstance(node, nodes.section) and node.first_child_matching_class(nodes.title) is not None
 
 
 def is_glossary_entry(node):

@@ -82,6 +82,9 @@ def test_malformed_hosts_are_refused(tmp_path, hosts):
         ("<script>const urls = ['https://b.example/x.js']; document.createElement('script')</script>", 1),
         ('<script type="application/javascript">createElement("script").src = "https://b.example"</script>', 1),
         ('<script>createElement("script").src = "own.js"</script><script>a.href = "https://b.example"</script>', 0),
+        ('<iframe srcdoc="&lt;script src=&quot;https://b.example/x.js&quot;&gt; &lt;/script&gt;"></iframe>', 1),
+        ('<iframe srcdoc="<script>draw()</script><img src=//b.example/x.png>"></iframe>', 2),
+        ('<iframe srcdoc="<script src=own.js></script><img src=//a.allowed.example/x.png>"></iframe>', 0),
     ],
 )
 def test_blocked_content_is_found(html, count):
