@@ -13,11 +13,18 @@ from tests.subprocesses import run_nbval
 from tools.notebooks import BOOK, store
 from tools.payloads import decompress_payloads
 
+GLUED = """
+from myst_nb import glue
+from consensus_lab import System, protocols, simulate
+from consensus_lab.widgets import Figure
+glue("vote", Figure(simulate(System(protocols.MajorityVote, 3, {0: "red"}))), display=False)
+"""
 CELLS = {
     "stderr": "import os, sys\nprint(os.getpid(), file=sys.stderr)",
     "semicolon": "1 + 1;",
     "address": "from IPython.display import IFrame\nIFrame('a', 1, 1)",
     "settings": "from matplotlib import rcParams\nrcParams['savefig.bbox'], os.environ['MPLBACKEND'], 'mine' in dir()",
+    "glued": GLUED,
     "random": "import uuid\nuuid.uuid4()",
     "tagged": "uuid.uuid4()",
 }
@@ -41,6 +48,7 @@ def result(tmp_path_factory):
         store(path)
     text, count = re.subn("at 0x[0-9a-f]+", "at 0x01AB", path.read_text(encoding="utf-8"))
     assert count == 1
+    assert "model_id" not in text  # It would change the file on every run.
     path.write_text(text, encoding="utf-8")
     saved = new_code_cell("print('full')", execution_count=7, outputs=[new_output("stream", text="<div>partial")])
     nbformat.write(new_notebook(cells=[saved]), folder / "saved.ipynb")
@@ -50,7 +58,7 @@ def result(tmp_path_factory):
 @pytest.mark.ci
 @pytest.mark.parametrize("name", CELLS)
 def test_nbval_fails_only_an_output_that_really_differs(name, result):
-    assert "2 failed, 5 passed" in result
+    assert "2 failed, 6 passed" in result
     assert (f"stored.ipynb::Cell {list(CELLS).index(name)}" in result) == (name == "random"), result
 
 
