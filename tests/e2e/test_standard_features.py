@@ -41,7 +41,7 @@ Safe: {fas}`thumbs-up`, +- one.
 For the teacher.
 ```
 
-```{admonition} The answer
+```{admonition} Why does a majority have to answer before the proposer goes on to phase two, and not just one node?
 :class: dropdown
 First secret.
 ```
@@ -63,6 +63,12 @@ if n > 2:
 print(quorum)
 ```
 
+{cite}`fischer1985` and {cite}`fischer1985`
+
+```{bibliography}
+:filter: docname in docnames
+```
+
 ## Margins
 
 ```{margin} Aside
@@ -81,6 +87,12 @@ from consensus_lab import System, protocols, simulate
 from consensus_lab.widgets import Figure
 Figure(simulate(System(protocols.MajorityVote, 3, {0: "red"})))
 """
+# The right edge of an element's first text, which may take several lines.
+FIND_TEXT_EDGE = """element => {
+    const range = new Range();
+    range.selectNode(document.createTreeWalker(element, NodeFilter.SHOW_TEXT).nextNode());
+    return range.getBoundingClientRect().right;
+}"""
 
 
 @pytest.fixture(scope="module")
@@ -100,6 +112,7 @@ def checkout(tmp_path_factory):
         new_code_cell(r'print("\x1b[31mlost\x1b[0m")', metadata={"tags": ["margin"]}),
         new_code_cell(f"from IPython.display import HTML\nHTML({TABLE!r})", metadata={"tags": ["full-width"]}),
         new_code_cell(f"from consensus_lab.viz import Picture\nPicture({SVG.format(DARK_COLORS)!r}, 'own')"),
+        new_code_cell("print('        Paxos  Raft')\nprint('nodes       3     5')", metadata={"tags": ["columns"]}),
         new_code_cell(FIGURE),  # A page with a widget delays the theme's scripts.
     ]
     nbformat.write(new_notebook(cells=cells), checkout.root / "notes/week1.ipynb")
@@ -138,6 +151,24 @@ def test_answer_is_hidden_until_it_is_asked_for(page, selector, text):
     for is_visible in False, True, False, True:
         expect(page.get_by_text(text)).to_be_visible(visible=is_visible)
         page.locator(selector).first.click()
+
+
+def test_long_title_stays_clear_of_its_dropdown_s_button(page):
+    title = page.locator(".dropdown > .admonition-title")
+    for width in 390, 768, 1000, 1366:
+        page.set_viewport_size({"width": width, "height": 900})
+        assert title.evaluate(FIND_TEXT_EDGE) <= title.locator("button").bounding_box()["x"], width
+
+
+def test_printed_table_keeps_its_columns_on_a_phone(page):
+    page.set_viewport_size({"width": 390, "height": 900})
+    heading, row = (line.evaluate(FIND_TEXT_EDGE) for line in page.locator(".tag_columns .output .line").all())
+    assert heading == pytest.approx(row, abs=1)
+
+
+def test_page_s_own_bibliography_has_no_links_over_its_text(page):
+    expect(page.locator(".citation p")).to_contain_text("Fischer")
+    expect(page.locator(".citation .backrefs")).to_have_css("display", "none")
 
 
 def test_toggle_can_start_open(page):
