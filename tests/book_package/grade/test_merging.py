@@ -23,7 +23,7 @@ from tests.book_package.grade.homework import (
 from tests.book_package.grading.answers import EXERCISE, RIGHT, WRONG
 
 DOWNLOAD = f"{EXERCISE}.py"
-FIRST_TABLE = Path(__file__).with_name("grades_0.1.0.csv")  # as the first release wrote it
+FIRST_TABLE = Path(__file__).with_name("grades_0.1.0.csv")  # as commit 23cab2dd writes it
 
 
 def add_marks(path):
