@@ -15,6 +15,6 @@ A module imports only from those below it in this list:
 - `processes`: helpers for running Raft on real processes.
 - `protocols`: the correct protocols of the pages that go beyond the five chapters.
 
-Notebooks import `widgets`, `exercises`, `processes` and `protocols`. The rest isn't a stable API.
-The library is `consensus_lab`.
+The stable API is `widgets`, `exercises`, `processes` and `protocols`. The book's own notebooks also import from
+`chapters`, which changes with them. The library is `consensus_lab`.
 """
