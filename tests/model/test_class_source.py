@@ -4,9 +4,10 @@ import json
 
 import pytest
 
+from consensus_book.sources import load_source
 from consensus_book.worker import handle_request_json
 from consensus_lab.protocols import MajorityVote
-from consensus_lab.user_code import collect_source, load_source
+from consensus_lab.user_code import collect_source
 from tests.kernels import run_cells
 
 CELLS = [

@@ -18,10 +18,10 @@ import consensus_book.protocols
 import consensus_lab.widgets.requests.graphs
 import consensus_lab.widgets.requests.runs
 from consensus_book.chapters import deeper, paxos, replication, voting
+from consensus_book.sources import load_source
 from consensus_lab import Node
 from consensus_lab.model.formats.class_lookup import register_protocols
 from consensus_lab.model.node import is_protocol
-from consensus_lab.user_code import load_source
 from consensus_lab.widgets.requests.dispatch import Context, dispatch, handle_json
 
 

@@ -10,6 +10,7 @@ package has none of the book's content: the chapters and challenges define their
   them down.
 - `listing`: a chapter's code that readers can edit, and `edit_comparison`, which says what an edit changed.
 - `playground`: any protocol, in a system that the reader configures.
-- `submission`: executes the reader's code, with the help of `loop_guard`; `handler_errors` finds the line that failed.
+- `submission`: executes the reader's code, with the help of `loop_guard`; `handler_errors` and `error_lines` find the
+  line that failed.
 - `editor`: the widgets, and what happens when the reader presses Check.
 """

@@ -33,7 +33,9 @@ from consensus_lab import (
     simulate,
 )
 from consensus_lab.checker.exhaustive.conclusions import GROWING_CHANNELS
-from consensus_lab.checker.exhaustive.explore import fills_channels
+from consensus_lab.checker.exhaustive.constraint import Constraint
+from consensus_lab.checker.exhaustive.growth import has_growing_channels
+from consensus_lab.checker.exhaustive.model_checker import ModelChecker
 from consensus_lab.checker.fuzzing.fuzz import search_randomly
 from consensus_lab.checker.results import Status
 from consensus_lab.checker.search.deadline import Deadline
@@ -41,6 +43,7 @@ from consensus_lab.model.properties.temporal import LeadsTo
 from consensus_lab.model.values.text import capitalize, format_count, quote_property
 
 MAX_STATES = 200_000  # for searches without a time limit
+PROBE_STATES = 1_500  # to see whether a search needs a bound on the channels
 MAX_SCHEDULES = 300  # for fuzzing without a time limit
 MAX_STATES_TIMED = 5_000_000  # caps memory for searches with a time limit
 MAX_STATES_AFTER_VIOLATION = 2_000  # The verdict is known, so the search can only shorten the counterexample.
@@ -115,7 +118,7 @@ class CaseSearch:
     def is_hopeless(self) -> bool:
         """Return whether messages pile up forever, and a few random schedules find no violation."""
         try:
-            if not fills_channels(self._options.get("after") or Run(self.system)):
+            if not _fills_channels(self._options.get("after") or Run(self.system)):
                 return False
             self._fuzz(seconds=inf, schedules=MAX_SCHEDULES)
         except ProtocolError:  # `resume` finds it again, and reports it.
@@ -210,8 +213,8 @@ class CaseSearch:
 
     def _explain_incomplete(self, report: Report) -> Outcome:
         size = format_count(len(self.graph), "configuration")
-        has_growing_channels = any(result.reason == GROWING_CHANNELS for result in report)
-        if "bound" in self._options or has_growing_channels:  # `Case.start` sets a bound on copies.
+        is_growing = any(result.reason == GROWING_CHANNELS for result in report)
+        if "bound" in self._options or is_growing:  # `Case.start` sets a bound on copies.
             advice = "Every message that you resend multiplies the schedules. Can you resend fewer of them?"
         else:
             advice = "Does one of your fields, such as a counter or a set, grow without bound?"
@@ -307,3 +310,11 @@ def select_runs(report: Report) -> dict[str, Run]:
     """Return the runs to show for a report, by title: its counterexamples, or else a sample run."""
     runs = {_describe_violation(name): run for name, run in sort_counterexamples(report).items()}
     return runs or {"A sample run": simulate(report.system, seed=1, max_events=MAX_EVENTS)}
+
+
+def _fills_channels(start: Run) -> bool:
+    """Return whether a brief search from the end of a run finds that the messages in flight can grow forever."""
+    checker = ModelChecker(start, (), Constraint(start.system, None, None))
+    checker.run(PROBE_STATES)
+    search = checker.search
+    return not search.is_finished and has_growing_channels(search)

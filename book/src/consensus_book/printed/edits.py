@@ -10,8 +10,8 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
+from consensus_book.sources import register_source
 from consensus_lab import ProtocolError
-from consensus_lab.user_code import register_source
 
 _CLASS_DOCSTRING = re.compile(r'^    """.*?"""\n\n', re.MULTILINE | re.DOTALL)  # A method's is indented further.
 _EDITED_SOURCES: dict[type, str] = {}
