@@ -43,6 +43,7 @@ from consensus_lab.model.values.decisions import is_same_decision
 from consensus_lab.model.values.ordering import Trial
 from consensus_lab.model.values.snapshots import PLAIN_TYPES, Freezer, Snapshot, freeze, is_hashable, iter_classes, thaw
 from consensus_lab.model.values.text import show, stable_repr
+from consensus_lab.model.values.working_copies import WorkingCopies
 
 Invoke = Callable[..., object]  # calls a handler with its arguments; tools replace it to watch or limit the call
 
@@ -71,6 +72,7 @@ class Handlers:
         self.sorts_dicts = sorts_dicts
         self._halts_on_bugs = halts_on_bugs or system.halt_on_error
         self._blanks: dict[int, LocalState] = {}
+        self.copies: dict[int, WorkingCopies] = {}  # those of each node's last step
         self.proposed = set(map(freeze, system.proposals.values()))  # and any others that a node has handled
         self.guard = Guard(system.classes)  # the context in which handlers are called; it checks that they are pure
         self.require_same_classes(freeze(system.proposals))
@@ -208,7 +210,10 @@ class _Step:
         before = self._local.snapshot
         # A node that hasn't started runs `start` first, whichever event this is; see `MemoizedHandlers.start`.
         start = local if before.started else self._start()
-        node = self._code.instantiate(local.node, start.copy_fields(), effects)
+        # Watching a sorted dict would count as using its order, and a tool's `invoke` may keep what it sees.
+        reuses_copies = not self._code.sorts_dicts and self._invoke is operator.call
+        copies = effects.copies = WorkingCopies(self._code.copies.pop(local.node, None))
+        node = self._code.instantiate(local.node, start.copy_fields(copies.thaw if reuses_copies else thaw), effects)
         match event:
             case Deliver(envelope) if not is_start_signal(event):
                 self._call(node, "receive", envelope.sender, thaw(envelope.frozen_message))
@@ -226,11 +231,14 @@ class _Step:
         names = start.snapshot.names
         _require_attributes(node, local.node, self._code.system)
         _require_same_fields(node, names)
+        fields = {name: vars(node)[name] for name in names}
         try:
-            values = _freeze_fields({name: vars(node)[name] for name in names}, start.fields, self._code.sorts_dicts)
+            values = _freeze_fields(fields, start.fields, copies.make_freezer(self._code.sorts_dicts, owners={}))
         except ProtocolError:
             _reject_shared_proposal(node, self._code.proposed)
-            raise
+            # Skipping is stricter about shared objects, so the ordinary way has the last word.
+            values = _freeze_fields(fields, start.fields, Freezer("", self._code.sorts_dicts, owners={}))
+        self._code.copies[local.node] = copies
         self._code.guard.reject_copies((values, event.key, effects.decisions, *effects.sent, *effects.timers))
         return NodeSnapshot(names, values, effects.decisions, effects.timers)
 
@@ -284,12 +292,13 @@ def _take_first_snapshot(node: Node) -> NodeSnapshot:
             raise ProtocolError(f"self.{name} {CACHED_HINT}")
         if hasattr(Node, name):
             raise ProtocolError(f"self.{name} shadows an attribute of Node; choose another name")
-    return NodeSnapshot(tuple(vars(node)), _freeze_fields(vars(node), {}, sort=False), started=False)
+    return NodeSnapshot(tuple(vars(node)), _freeze_fields(vars(node), {}, Freezer("", owners={})), started=False)
 
 
-def _freeze_fields(fields: Mapping[str, Value], before: Mapping[str, Snapshot], sort: bool) -> tuple[Snapshot, ...]:
+def _freeze_fields(
+    fields: Mapping[str, Value], before: Mapping[str, Snapshot], freezer: Freezer
+) -> tuple[Snapshot, ...]:
     """Return the snapshot of each field. One that hasn't changed is shared with the state `before`, to save memory."""
-    freezer = Freezer("", sort, owners={})  # one for all the fields, to notice an object that two of them hold
     snapshots: list[Snapshot] = []
     for name, value in fields.items():
         old = before.get(name)

@@ -32,12 +32,10 @@ class FieldChange(NamedTuple):
 
 
 def list_field_changes(before: Configuration, after: Configuration, node: int) -> list[FieldChange]:
-    """Return the fields of `node` that differ between two configurations."""
+    """Return the fields of `node` that differ between two configurations. The values must not be changed."""
     names = after.list_changed_fields(before, node)
-    if not names:
-        return []
-    old = before.fields(node)
-    return [FieldChange(name, old.get(name), after.field(node, name)) for name in names]
+    old = {name: before.read_field(node, name) for name in names if before.has_fields(node, name)}
+    return [FieldChange(name, old.get(name), after.read_field(node, name)) for name in names]
 
 
 def find_node_fields(events: Sequence[Event], configurations: Sequence[Configuration]) -> dict[str, bool]:
