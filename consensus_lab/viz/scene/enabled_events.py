@@ -8,7 +8,9 @@ The usual case has no row at all: a message can be delivered while it is in flig
 network can drop or duplicate any message in flight.
 """
 
+from collections import defaultdict
 from collections.abc import Iterable, Sequence
+from heapq import heappop, heappush
 from typing import Any, NamedTuple, cast
 
 from consensus_lab.model.events import Deliver, Drop, Duplicate, Event, Propose, Restart, Timeout
@@ -31,13 +33,12 @@ class _Choice(NamedTuple):
 
 
 class _ChoiceNamer:
-    """Converter from the events that are enabled during a run to choices."""
+    """Converter from the events that are enabled during a run to choices. It must be given the steps in order."""
 
     def __init__(self, run: Run) -> None:
         self._records = run.message_records
-        self._indexes: dict[Envelope, list[int]] = {}  # the records of each envelope
-        for index, record in enumerate(self._records):
-            self._indexes.setdefault(record.envelope, []).append(index)
+        self._unsent = sorted(range(len(self._records)), key=lambda index: -self._records[index].sent)  # next is last
+        self._sent: dict[Envelope, list[int]] = defaultdict(list)  # for each envelope, a heap of its recent records
 
     def name(self, event: Event, step: int) -> _Choice:
         """Return the choice for an event that is enabled after `step`."""
@@ -51,12 +52,12 @@ class _ChoiceNamer:
 
     def _select_message_index(self, envelope: Envelope, step: int) -> int:
         """Among identical messages, return the oldest in flight after `step`, or the last sent if none is in flight."""
-        sent = [index for index in self._indexes[envelope] if self._records[index].sent <= step]
-        for index in sent:
-            end = self._records[index].end
-            if end is None or end > step:
-                return index
-        return sent[-1]
+        while self._unsent and (record := self._records[self._unsent[-1]]).sent <= step:
+            heappush(self._sent[record.envelope], self._unsent.pop())
+        indexes = self._sent[envelope]
+        while len(indexes) > 1 and (end := self._records[indexes[0]].end) is not None and end <= step:
+            heappop(indexes)
+        return indexes[0]
 
 
 def get_event_kind(event: Event) -> EventKind:

@@ -4,6 +4,7 @@ A scene has the full state of every node only at step 0. After that, a step has 
 changed, with only the fields that changed. This module also picks the few fields that a node's card shows by default.
 """
 
+from collections import deque
 from collections.abc import Iterable
 
 from consensus_lab.model.events import Timeout
@@ -29,10 +30,10 @@ class NodeStateBuilder:
     def __init__(self, view_model: RunViewModel) -> None:
         self._view_model = view_model
         self._can_decide = can_decide(view_model.system)
-        self._timers: list[list[TimerRecord]] = [[] for _ in view_model.system.nodes]  # all that each node ever sets
-        for timer in view_model.run.timer_records:
-            self._timers[timer.node].append(timer)
-        self._latest = [self.build(0, node) for node in view_model.system.nodes]
+        self._upcoming_timers = deque(view_model.run.timer_records)  # in the order in which they are set
+        self._timers: list[list[TimerRecord]] = [[] for _ in view_model.system.nodes]  # those that may still be armed
+        self.initial = [self._build(0, node) for node in view_model.system.nodes]
+        self._latest = list(self.initial)
 
     def build_update(self, step: int, node: int) -> NodeState | None:
         """Return the state of `node` after `step` with only its changed fields, or None if it looks the same.
@@ -42,13 +43,13 @@ class NodeStateBuilder:
         if not self._view_model.has_changed(step) and not self._view_model.run.reaction(step).timer_updates:
             return None
         before = self._latest[node]
-        after = self.build(step, node)
+        after = self._build(step, node)
         if after == before:
             return None
         self._latest[node] = after
         return {**after, "fields": [field for field in after["fields"] if field not in before["fields"]]}
 
-    def build(self, step: int, node: int) -> NodeState:
+    def _build(self, step: int, node: int) -> NodeState:
         """Return the full state of `node` after `step`."""
         view_model = self._view_model
         shape, value = self._choose_shape_and_value(step, node)
@@ -103,12 +104,14 @@ class NodeStateBuilder:
 
     def _list_timers(self, step: int, node: int) -> list[Timer]:
         run = self._view_model.run
-        timers = []
-        for timer in self._timers[node]:
-            if timer.set_at <= step and (timer.ended_at is None or step < timer.ended_at):
-                set_time = round(_get_time(run, timer.set_at), 3)
-                timers.append(Timer(show(timer.name), set_time, _find_deadline(run, timer)))
-        return timers
+        while self._upcoming_timers and self._upcoming_timers[0].set_at <= step:
+            timer = self._upcoming_timers.popleft()
+            self._timers[timer.node].append(timer)
+        self._timers[node] = [timer for timer in self._timers[node] if timer.ended_at is None or step < timer.ended_at]
+        return [
+            Timer(show(timer.name), round(_get_time(run, timer.set_at), 3), _find_deadline(run, timer))
+            for timer in self._timers[node]
+        ]
 
 
 def _get_time(run: Run, step: int) -> float:

@@ -190,6 +190,15 @@ def test_step_fields_match_event_request():
     assert {"propose", "timeout", "deliver", "drop", "crash"} <= {step["kind"] for step in steps}
 
 
+@given(runs())
+def test_request_names_the_oldest_identical_message_in_flight_or_else_the_last(run):
+    for event in run.last.list_events():
+        if isinstance(event, Deliver):
+            records = {i: record for i, record in enumerate(run.message_records) if record.envelope == event.envelope}
+            in_flight = [i for i, record in records.items() if record.end is None]
+            assert event_to_request(run, event)["msg"] == min(in_flight, default=max(records))
+
+
 def test_right_to_left_names_are_isolated():
     run = simulate(System(MajorityVote, 3, {0: "red"}, names=["אלה", "B", "ג"]), seed=1)
     data = build_scene(run)
