@@ -135,8 +135,9 @@ class LinearizationSearch:
         for index in waiting:
             if self._is_read[index] and not self._is_optional[index]:
                 op = self._all[index]
-                _, answer = self._apply(state, op.command)
-                if answer == op.answer:
+                after, answer = self._apply(state, op.command)
+                self._is_read[index] = after is state or after == state  # in case the machine's hint is wrong
+                if answer == op.answer and self._is_read[index]:
                     yield self._skip_returns(position, applied | self._bits[index], state), index
                     return
 
