@@ -16,7 +16,7 @@ from consensus_lab.model.properties.definitions import Assertion, Property
 from consensus_lab.model.rich_display import RichDisplayMixin
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.model.values.text import format_count, join_words, quote_property
+from consensus_lab.model.values.text import escape_controls, format_count, join_words, quote_property
 
 Status = Literal["violated", "inconclusive", "holds"]
 NO_PROPERTIES = "Inconclusive: there are no properties to check"
@@ -93,7 +93,7 @@ class Result:
         return self.status == "holds"
 
     def __repr__(self) -> str:
-        return f"{self.name}   {self.summary}\n{self.scope}"
+        return escape_controls(f"{self.name}   {self.summary}\n{self.scope}", keep="\n\t")
 
 
 class ReportDisplayMixin(RichDisplayMixin):
@@ -216,7 +216,7 @@ class Report(ReportDisplayMixin):
     def __repr__(self) -> str:
         width = max((len(result.name) for result in self if len(result.name) <= MAX_NAME_WIDTH), default=0)
         rows = [f"{result.name:{width}}   {result.summary}" for result in self] or [NO_PROPERTIES]
-        return "\n".join([*rows, self.scope, *self.notes])
+        return escape_controls("\n".join([*rows, self.scope, *self.notes]), keep="\n\t")
 
 
 def _merge_counterexamples(first: Run, second: Run) -> Run | None:

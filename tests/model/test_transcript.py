@@ -236,3 +236,9 @@ def test_control_characters_are_escaped():
     assert lines[1].endswith(r"A\x07 proposes two\r\nlines: decides two\r\nlines")
     assert lines[-1].endswith(r"then café\x1b[2K\x08\t\x9b\u202e")
     assert "| got\tcafé" in str(run)
+
+
+def test_report_escapes_control_characters():
+    report = explore(System(DecidesEach, 2, {0: "red\x1b[2K", 1: "blue"})).results
+    for text in str(report), str(report["Agreement"]):
+        assert r"red\x1b[2K" in text and "\x1b" not in text
