@@ -165,6 +165,11 @@ def test_malformed_argument_is_refused_before_any_step(step, problem, strict):
     assert script.run == ping(1).run and not script.run.outages
 
 
+def test_misspelled_field_is_named():
+    with pytest.raises(ProtocolError, match="a keyword must be a field of the message, got 'balot'"):
+        ping(1).deliver(A, B, balot=1)
+
+
 def test_groups_channels_and_kinds_can_be_written_in_other_ways():
     assert ping(1).partition(iter([A, B]), [C]).run.outages == ping(1).partition({A, B}, {C}).run.outages
     expected = ping(1).deliver(A, B, Ping).run
