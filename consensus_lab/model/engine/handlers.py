@@ -231,7 +231,7 @@ class _Step:
         names = start.snapshot.names
         _require_attributes(node, local.node, self._code.system)
         _require_same_fields(node, names)
-        fields = {name: vars(node)[name] for name in names}
+        fields: dict[str, Value] = {name: vars(node)[name] for name in names}
         try:
             values = _freeze_fields(fields, start.fields, copies.make_freezer(self._code.sorts_dicts, owners={}))
         except ProtocolError:

@@ -45,14 +45,15 @@ class EntryCopy:
     def _list_contents(self) -> list[object]:
         contents: list[object] = []
         for value in self.objects:
-            if isinstance(value, (list, deque, set, frozenset, tuple, dict)):
-                contents += value
-            if isinstance(value, dict):
-                contents += *value.values(), getattr(value, "default_factory", None)
-            elif not isinstance(value, (list, deque, set)):
+            cls: type = value.__class__
+            if issubclass(cls, dict):
+                contents += *value, *value.values(), getattr(value, "default_factory", None), END
+            elif issubclass(cls, (list, deque, set)):
+                contents += *value, END
+            else:
                 attributes = get_attributes(value)
-                contents += type(value), *attributes, *attributes.values()
-            contents.append(END)
+                items = value if issubclass(cls, (tuple, frozenset)) else ()
+                contents += cls, *items, *attributes, *attributes.values(), END
         return contents
 
 
