@@ -112,6 +112,15 @@ def test_entry_that_is_moved_too_deep_is_refused():
         str(play(make_accounts, bury))
 
 
+def test_large_frozenset_can_be_replaced_by_one_that_differs_only_in_a_type():
+    def make_state(last):
+        return frozenset({*((key, 0.5) for key in range(LENGTH)), ("last", last)})
+
+    run = play(lambda: [make_state(1.0)], lambda log: log.append(log[0]), lambda log: log.__setitem__(0, make_state(1)))
+    assert freeze(run.last[0].log) == freeze([make_state(1), make_state(1.0)])
+    assert freeze(run.configurations[2][0].log) == freeze([make_state(1.0)])
+
+
 def test_untouched_entries_are_copied_once(monkeypatch):
     copied = []
     create = EntryCopy.__init__

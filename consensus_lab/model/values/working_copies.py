@@ -5,7 +5,7 @@ touches more than a few. So each entry's copy is kept with a list of the very ob
 those after the handler, its snapshot is the old one, and the next step can have the same copy. Otherwise it is frozen
 as usual, and forgotten. Configurations hold only snapshots, so a handler can't reach one through a copy.
 
-A *log* is any long list, tuple, deque or dict in a node's fields. Its *entries* are its items, or a dict's values.
+The *entries* are the items of a long list, tuple or deque, the values of a long dict, and each large frozenset.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from operator import is_
 from typing import Any
 
 from consensus_lab.model.values import Value
-from consensus_lab.model.values.ordering import get_attributes
+from consensus_lab.model.values.ordering import SortedFrozenSet, get_attributes
 from consensus_lab.model.values.snapshots import Freezer, Frozen, Snapshot, is_unchangeable, thaw
 
 MIN_ENTRIES = 8  # a shorter log is quicker to copy than to watch
@@ -67,8 +67,8 @@ class WorkingCopies:
 
     def thaw(self, snapshot: Snapshot) -> Value:
         """Return the value of a field."""
-        if type(snapshot) is Frozen and snapshot.cls is tuple and len(snapshot.parts) >= MIN_ENTRIES:
-            return tuple(map(self._give, snapshot.parts))
+        if type(snapshot) is Frozen and snapshot.cls in (tuple, SortedFrozenSet) and len(snapshot.parts) >= MIN_ENTRIES:
+            return tuple(map(self._give, snapshot.parts)) if snapshot.cls is tuple else self._give(snapshot)
         return thaw(snapshot, self.thaw)
 
     def make_freezer(self, sort: bool, owners: dict[int, str] | None) -> Freezer:
