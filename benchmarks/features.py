@@ -13,6 +13,7 @@ import sys
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
+from importlib import import_module
 from time import monotonic, process_time
 from typing import NamedTuple
 
@@ -42,8 +43,8 @@ VALUES: dict[str, Callable[[int], object]] = {
 }
 
 
-def build_system(values: list[object]) -> System:
-    return System(NODES, proposals={CLIENT: tuple(Put("x", value) for value in values)})
+def build_system(values: list[object], timeouts: int = 0) -> System:
+    return System(NODES, proposals={CLIENT: tuple(Put("x", value) for value in values)}, timeouts=timeouts)
 
 
 def build_run(values: list[object]) -> Run:
@@ -110,9 +111,9 @@ FEATURES = {
     "to_json": Feature(20, lambda values: build_checked_run(values).to_json),
     "from_json": Feature(20, prepare_loading),
     "explore": Feature(
-        2_000, lambda values: partial(explore, build_system(values[:2]), max_states=len(values)), "states"
+        2_000, lambda values: partial(explore, build_system(values[:2], 3), max_states=len(values)), "states"
     ),
-    "fuzz": Feature(5, lambda values: partial(fuzz, build_system(values[:2]), schedules=len(values)), "schedules"),
+    "fuzz": Feature(20, lambda values: partial(fuzz, build_system(values[:2], 9), schedules=len(values)), "schedules"),
     "linearize": Feature(300, prepare_linearize),
     "SimulatedCluster": Feature(10, lambda values: partial(use_simulated_cluster, values)),
     "Cluster": Feature(20, lambda values: partial(use_cluster, values), clock=monotonic),
@@ -140,4 +141,5 @@ def main(names: list[str]) -> None:
 
 
 if __name__ == "__main__":
-    main(sys.argv[1:] or list(FEATURES))
+    # A `Cluster`'s servers import `Deposit`, so it must not come from `__main__`.
+    import_module("benchmarks.features").main(sys.argv[1:] or list(FEATURES))
