@@ -178,7 +178,6 @@ def test_livelock_is_shown_as_violation(page, harness_url):
     open_widget(page, YourProtocol(), harness_url)
     page.locator(".cm-content").wait_for()
     enter_code(page, TABLE["livelock"].source)
-    page.get_by_label("Nodes").select_option(label="2")
     page.get_by_role("button", name="Check").click()
     assert "can repeat forever" in page.locator(".cl-lines .violated").inner_text()
     assert get_headline(page) == "Termination is violated"
