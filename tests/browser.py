@@ -202,6 +202,18 @@ def load_page(page, url):
         && [...document.scripts].every(({ src }) => !src || performance.getEntriesByName(src).length)""")
 
 
+def print_to_pdf(page, **options):
+    """Print as Chromium's Print command does, which first loads the lazy images. `page.pdf` alone doesn't."""
+    page.evaluate("""async () => {
+        dispatchEvent(new Event("beforeprint"));
+        const images = [...document.querySelectorAll("img[loading=lazy]")];
+        dispatchEvent(new Event("afterprint"));
+        for (const image of images) image.loading = "eager";
+        await Promise.all(images.map(image => image.decode()));
+    }""")
+    return page.pdf(**options)
+
+
 def scroll_to_widget(widget):
     """Scroll a widget into view, which mounts it."""
     widget.evaluate("element => (element.closest('.cell') ?? element).scrollIntoView()")

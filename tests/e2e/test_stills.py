@@ -9,7 +9,7 @@ from consensus_book.widgets import Majorities, OutcomeView, RaftLab
 from consensus_lab import System, simulate
 from consensus_lab.protocols import Coordinator, MajorityVote
 from consensus_lab.widgets import Figure
-from tests.browser import SETTLE, load_page, scroll_to_widget
+from tests.browser import SETTLE, load_page, print_to_pdf, scroll_to_widget
 from tests.house_style import HOUSE_NOTEBOOKS
 from tools.screenshots import PICTURES, open_widget, record_still
 from tools.stills import find_still, list_pictured_outputs, remove_still
@@ -46,15 +46,6 @@ def test_each_kind_of_widget_gives_the_same_still_twice(kind, chromium):
     assert find_still(recorded) and record_still(chromium, recorded) == recorded
 
 
-# What Chromium's Print command does first. `page.pdf()` leaves it out, and so prints no lazy images.
-PREPARE_TO_PRINT = """async () => {
-    dispatchEvent(new Event("beforeprint"));
-    const images = [...document.querySelectorAll("img[loading=lazy]")];
-    for (const image of images) image.loading = "eager";
-    await Promise.all(images.map(image => image.decode()));
-}"""
-
-
 def test_page_fetches_its_stills_only_for_print(site, page):
     urls = set()
     page.on("request", lambda request: "/still-" in request.url and urls.add(request.url))
@@ -62,8 +53,7 @@ def test_page_fetches_its_stills_only_for_print(site, page):
     scroll_to_widget(page.locator("[data-widget=figure]").last)
     page.evaluate(SETTLE)
     assert not urls
-    page.evaluate(PREPARE_TO_PRINT)
-    printed = page.pdf().count(b"/Subtype /Image")
+    printed = print_to_pdf(page).count(b"/Subtype /Image")
     assert printed == len(urls) == page.request.get(page.url).text().count('class="cl-still"') > 0
 
 

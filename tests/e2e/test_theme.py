@@ -5,7 +5,7 @@ import re
 import pytest
 from bs4 import BeautifulSoup
 
-from tests.browser import STORAGE_BLOCKED, STORAGE_FULL, load_page, scroll_to_widget, slow
+from tests.browser import STORAGE_BLOCKED, STORAGE_FULL, load_page, print_to_pdf, scroll_to_widget, slow
 from tests.e2e.pages import WIDGET_PAGES
 
 
@@ -125,7 +125,7 @@ def test_printing_uses_light_mode_temporarily(site, new_page):
 @pytest.mark.parametrize("paper", ["Letter", slow("A4")])
 def test_paxos_summary_prints_on_one_page_with_its_picture(site, page, paper):
     load_page(page, f"{site}/book/reference/paxos_summary.html")
-    pdf = page.pdf(format=paper)
+    pdf = print_to_pdf(page, format=paper)
     assert len(re.findall(rb"/Type /Page\b", pdf)) == 1
     assert b"/Subtype /Image" in pdf
 
