@@ -178,6 +178,8 @@ def test_explore_shows_the_whole_cluster_on_a_phone_on_its_side(open_page, scree
         figure.get_by_role("button", name="Explore").click()
         for part in ".cl-main .cl-picture > svg", ".cl-narration", ".cl-transport":
             page.wait_for_function(IS_UNCOVERED, arg=f".cl-explorer {part}")
+        page.locator(".cl-explorer > .cl-box").evaluate("box => box.scrollTo(0, box.scrollHeight)")
+        expect_uncovered(page, ".cl-explorer .cl-line.key")
         page.get_by_role("tab", name="What if").click()
         page.wait_for_function(IS_UNCOVERED, arg=".cl-explorer .cl-main .cl-picture > svg")
         page.get_by_role("button", name="Back to the text").click()

@@ -5,7 +5,7 @@
  * that mattered and may be empty. The key row is the one that decided the step.
  */
 
-import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import type { Run } from "../scene/run.ts";
 import type { Chip, CodeRow, Step } from "../scene/types.ts";
 import { classes } from "../shared/values.ts";
@@ -70,7 +70,7 @@ function Line({ run, row, note, isKey, output, margin = 0 }: LineProps) {
 /** A run's source, scrolled to the lines of step k. `line` is text in the one to show, if it ran. */
 export function SourcePane(props: { run: Run; k: number; label?: string; line?: string }) {
   const { run, k, label = "Source code", line: keyText = "" } = props;
-  const ref = useRef<HTMLDivElement>(null);
+  const { ref, width } = useSize(); // At another width, the lines wrap differently.
   // Preact skips the lines that are unchanged.
   const plainLines = useMemo(() => run.code?.map((_, row) => <Line run={run} row={row} />), [run]);
   const notes = getNotes(run, k);
@@ -84,7 +84,7 @@ export function SourcePane(props: { run: Run; k: number; label?: string; line?: 
     const position = (line.offsetTop - pane.scrollTop) / room;
     // Scroll only if the line is near an edge, and then put it a third of the way down.
     if (position < 0.1 || position > 0.6) pane.scrollTop = line.offsetTop - room / 3;
-  }, [run, k]);
+  }, [run, k, width]);
   return (
     <div ref={ref} class="cl-code cl-source" role="group" aria-label={label} tabindex={0}>
       {plainLines?.map((line, row) =>
