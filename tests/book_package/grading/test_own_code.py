@@ -85,7 +85,8 @@ def test_custom_property_may_be_about_every_step():
 )
 def test_condition_that_cannot_be_called_is_the_readers_mistake(text):
     for result in check(COORDINATOR, property=text), check(f"{COORDINATOR}properties = [{text}]"):
-        assert result["kind"] == "error" and "A condition takes one argument" in result["why"]
+        assert result["kind"] == "error" and "The condition of every_step takes two arguments" in result["why"]
+        assert "Any other condition takes one" in result["why"]
 
 
 @pytest.mark.parametrize("text", ["never(lambda c: c.decision)", "leads_to(lambda c: True, lambda c: c.decision)"])

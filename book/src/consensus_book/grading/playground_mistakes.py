@@ -14,8 +14,8 @@ from consensus_lab.model.properties.definitions import CONSENSUS
 from consensus_lab.model.values.text import BUILT_IN_PROPERTIES, join_words, quote_property
 
 CONDITION_ADVICE = (
-    "A condition takes one argument, as in never(lambda c: c.crashed). "
-    "Only every_step takes two, as in every_step(lambda before, after: ...)."
+    "The condition of every_step takes two arguments, as in every_step(lambda before, after: ...). "
+    "Any other condition takes one, as in never(lambda c: c.crashed)."
 )
 
 
