@@ -136,6 +136,21 @@ def test_menus_say_when_the_code_has_its_own_system(page, harness_url):
         expect(page.get_by_label("Time limit")).to_be_enabled()
 
 
+def test_menus_are_disabled_only_for_code_whose_system_was_checked(page, harness_url):
+    crashes = open_playground(page, harness_url).get_by_label("Crashes")
+    code = "from consensus_lab import System\n" + read_template("coordinator")
+    own = "system = System(Coordinator, 2, {0: 1})"
+    for ending in "system = 3", f'"""\n{own}\n"""', f"{own}\n1 / 0":
+        enter_code(page, f"{code}\nif True:\n    {own}")
+        check(page)
+        expect(crashes).to_be_disabled()
+        enter_code(page, f"{code}\n{ending}")
+        expect(crashes).to_be_enabled()
+        check(page)
+        expect(page.locator(".cl-own-system")).to_have_count(0)
+        expect(crashes).to_be_enabled()
+
+
 def test_changing_a_setting_marks_the_result_as_out_of_date(page, harness_url):
     choose(open_playground(page, harness_url), "Coordinator")
     notice = page.get_by_text("The settings have changed since this check.")

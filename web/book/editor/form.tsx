@@ -64,7 +64,10 @@ export function TemplateForm({ model }: ModelProps) {
 /** The playground's menus for the system and the time limit. */
 export function SystemForm({ model }: ModelProps) {
   const { menus } = model;
-  const hasOwnSystem = model.hasOwnSystem.value;
+  // Only a check can tell whether code defines a system, so an edit enables the menus again. The
+  // note stays until the next check, so that the editor doesn't move while the reader types.
+  const hadOwnSystem = !!model.checked.value?.has_own_system;
+  const hasOwnSystem = hadOwnSystem && !model.hasNewCode.value;
   const renderMenu = (setting: Setting, isDisabled: boolean) => (
     <label>
       <Text>{setting.label}</Text>
@@ -81,10 +84,10 @@ export function SystemForm({ model }: ModelProps) {
     <div class="cl-settings" role="group" aria-label="The system">
       {model.payload.budgets!.map((setting) => renderMenu(setting, hasOwnSystem))}
       {renderMenu(TIME_LIMIT, false)}
-      {hasOwnSystem && (
+      {hadOwnSystem && (
         <p class="cl-own-system">
           <Text>
-            Your code defines <code translate={false}>system</code>, so the menus for nodes and
+            While your code defines <code translate={false}>system</code>, the menus for nodes and
             faults don’t apply. Change it there, or remove it to use them.
           </Text>
         </p>

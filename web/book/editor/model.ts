@@ -31,7 +31,6 @@ const MODE_LABELS = { check: "Checking", resume: "Searching further", fuzz: "Fuz
 type Mode = keyof typeof MODE_LABELS;
 
 const EXERCISE_SECONDS = 30; // A correct solution must pass on slow machines too.
-const SYSTEM_ASSIGNMENT = /^system *(:.*)?=/m;
 
 /** A result, and the code and settings that it is for. */
 export type Checked = CheckResult & { code: string; settings?: string; isSuggested?: boolean };
@@ -74,17 +73,6 @@ async function askStepwise(ask: Ask, request: Request, label: string): Promise<C
   const reply = await ask<CheckReply | ProgressReply>(request, `${label}…`);
   if ("check" in reply) return reply.check;
   return askStepwise(ask, { ...request, resume: true }, reply.progress);
-}
-
-/**
- * Return whether code defines the system to check. Only Python can tell for sure, so its last answer
- * holds until an assignment to `system` is added or removed.
- */
-function hasOwnSystem(code: string, checked: Checked | null) {
-  const isAssigned = SYSTEM_ASSIGNMENT.test(code);
-  const hasLoaded = checked?.has_own_system || checked?.class_name;
-  if (!hasLoaded || SYSTEM_ASSIGNMENT.test(checked.code) !== isAssigned) return isAssigned;
-  return !!checked.has_own_system;
 }
 
 /**
@@ -147,7 +135,6 @@ export function createModel(
     draft,
     menus,
     checked,
-    hasOwnSystem: computed(() => hasOwnSystem(draft.value.text.value, checked.value)),
     /** Whether the code has changed since it was checked. Also true if there is no result. */
     hasNewCode: computed(() => checked.value?.code !== draft.value.text.value),
     /** Whether the playground's system or custom property has changed since the check. */
