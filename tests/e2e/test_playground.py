@@ -151,6 +151,19 @@ def test_menus_are_disabled_only_for_code_whose_system_was_checked(page, harness
         expect(crashes).to_be_enabled()
 
 
+def test_reset_restores_the_templates_menus(page, harness_url):
+    choose(open_playground(page, harness_url), "Paxos")
+    reset, timeouts = page.get_by_role("button", name="Reset"), page.get_by_label("Timeouts")
+    for code, focused in (None, "Check"), ("# mine", "Restore my code"):
+        if code:
+            enter_code(page, code)
+        timeouts.select_option(label="0")
+        reset.click()
+        expect(timeouts.locator("option:checked")).to_have_text("1")
+        expect(reset).to_be_disabled()
+        expect(page.get_by_role("button", name=focused)).to_be_focused()
+
+
 def test_changing_a_setting_marks_the_result_as_out_of_date(page, harness_url):
     choose(open_playground(page, harness_url), "Coordinator")
     notice = page.get_by_text("The settings have changed since this check.")

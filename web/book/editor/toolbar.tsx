@@ -26,6 +26,7 @@ export function Toolbar({ model, children }: ModelProps & { children?: Component
   const draft = model.draft.value;
   const isRunning = tasks.isPending();
   const checked = model.checked.value;
+  const checkButton = useRef<HTMLButtonElement>(null);
   const restoreButton = useRef<HTMLButtonElement>(null);
   const afterRender = useAfterRender();
 
@@ -36,7 +37,7 @@ export function Toolbar({ model, children }: ModelProps & { children?: Component
   }
   function reset() {
     draft.reset();
-    afterRender(() => restoreButton.current?.focus()); // Reset is now disabled.
+    afterRender(() => (restoreButton.current ?? checkButton.current)?.focus()); // Reset is now disabled.
   }
   return (
     <>
@@ -45,6 +46,7 @@ export function Toolbar({ model, children }: ModelProps & { children?: Component
       </LiveRegion>
       <div class="cl-tools">
         <button
+          ref={checkButton}
           class={classes("cl-go", isRunning ? "checking" : "cl-accented")}
           onClick={() => (isRunning ? tasks.cancel() : model.check())}
         >
