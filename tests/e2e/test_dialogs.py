@@ -39,6 +39,21 @@ def test_closing_leaves_the_button_where_it_was(site, new_page, chapter, kind, l
         assert button.bounding_box()["y"] == pytest.approx(top, abs=3)
 
 
+def test_full_window_keeps_the_place_when_the_code_is_above_the_window(site, new_page):
+    page = new_page(width=390, height=844, reduced_motion="reduce")
+    load_page(page, f"{site}/book/01_consensus.html")
+    widget = page.locator("[data-widget=exercise]").first
+    scroll_to_widget(widget)
+    widget.locator(".cm-editor").wait_for()
+    button = widget.get_by_role("button", name="Full window")
+    scroll_to(button, 110)
+    for _ in range(2):
+        button.click()
+        close_dialog(page)
+        page.evaluate(SETTLE)
+        assert button.bounding_box()["y"] == pytest.approx(110, abs=3)
+
+
 def test_dialog_that_a_link_opens_has_its_own_history_entry(site, new_page):
     page = new_page(reduced_motion="reduce")
     load_page(page, f"{site}/book/00_intro.html")
