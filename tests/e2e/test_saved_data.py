@@ -11,12 +11,12 @@ from playwright.sync_api import Page, expect
 
 from consensus_book.widgets import Predict, Quiz
 from consensus_lab.widgets.base import BaseWidget
-from tests.book_package.test_saved_answers import STORAGE
 from tests.browser import load_page
 from tests.e2e.sharing import copy_link
 
 # The last step of a fork of the figure "Red is chosen", in which the reader has crashed C.
 LINK = Path(__file__).with_name("saved_link.txt").read_text(encoding="utf-8").strip()
+STORAGE = json.loads((Path(__file__).parents[1] / "book_package" / "saved_answers.json").read_text(encoding="utf-8"))
 
 
 def read_events(link: str) -> list[object]:
