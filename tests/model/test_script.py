@@ -165,9 +165,10 @@ def test_malformed_argument_is_refused_before_any_step(step, problem, strict):
     assert script.run == ping(1).run and not script.run.outages
 
 
-def test_misspelled_field_is_named():
+@pytest.mark.parametrize("strict", [True, False])
+def test_misspelled_field_is_named(strict):
     with pytest.raises(ProtocolError, match="a keyword must be a field of the message, got 'balot'"):
-        ping(1).deliver(A, B, balot=1)
+        ping(1, strict=strict).deliver(A, B, balot=1)
 
 
 def test_groups_channels_and_kinds_can_be_written_in_other_ways():
