@@ -5,7 +5,7 @@ import re
 import pytest
 from bs4 import BeautifulSoup
 
-from tests.browser import STORAGE_BLOCKED, STORAGE_FULL, load_page, print_to_pdf, scroll_to_widget, slow
+from tests.browser import SETTLE, STORAGE_BLOCKED, STORAGE_FULL, load_page, print_to_pdf, scroll_to_widget, slow
 from tests.e2e.pages import WIDGET_PAGES
 
 
@@ -205,9 +205,11 @@ def test_each_menu_in_the_header_shows_the_keyboard_focus(site, page):
         assert button.evaluate("button => getComputedStyle(button).outlineStyle") == "solid"
 
 
-def test_search_puts_no_boxes_behind_a_figure_s_labels(site, page):
+def test_search_puts_no_boxes_behind_a_figure_s_labels(site, new_page):
+    page = new_page(reduced_motion="reduce")  # A figure that plays redraws its labels, which removes the boxes.
     load_page(page, f"{site}/book/00_intro.html")
     page.locator(".cl-picture text").first.wait_for(state="attached")
+    page.evaluate(SETTLE)
     page.evaluate("localStorage.sphinx_highlight_terms = 'a'; SphinxHighlight.highlightSearchWords()")
     page.locator(".cl-picture rect.highlighted").first.wait_for(state="attached")
     assert page.locator(".cl-picture rect.highlighted:visible").count() == 0
