@@ -22,6 +22,7 @@ from consensus_lab.model.values.text import show
 from consensus_lab.viz.scene.types import EventKind, EventRequest, LabeledMoveRow, MoveRow, Moves, PlainMoveRow
 
 MAX_TOTAL_IN_FLIGHT = 200_000  # in-flight messages, summed over all steps
+NOT_DRAWN = -1  # the index of a message that `Run.skip` has left out
 
 
 class _Choice(NamedTuple):
@@ -57,7 +58,7 @@ class _ChoiceNamer:
         indexes = self._sent[envelope]
         while len(indexes) > 1 and (end := self._records[indexes[0]].end) is not None and end <= step:
             heappop(indexes)
-        return indexes[0]
+        return indexes[0] if indexes else NOT_DRAWN
 
 
 def get_event_kind(event: Event) -> EventKind:
@@ -90,7 +91,7 @@ def tabulate_enabled_events(run: Run, start: int = 0, unlimited: Sequence[str] =
     open_rows: dict[_Choice, int] = {}
     for step, configuration in enumerate(configurations, start):
         events = sorted(configuration.list_events(unlimited), key=get_sort_key)
-        enabled = dict.fromkeys(namer.name(event, step) for event in events)
+        enabled = dict.fromkeys(choice for event in events if (choice := namer.name(event, step)).id != NOT_DRAWN)
         for choice in open_rows.keys() - enabled.keys():
             rows = table[choice.kind]
             position = open_rows.pop(choice)

@@ -66,6 +66,22 @@ def test_choices_share_one_row_and_proposal_keeps_type():
     assert reply["scene"]["run"]["events"][0][3] == 7
 
 
+@pytest.mark.parametrize("system", [VOTE, SPLIT], ids=["reliable", "lossy"])
+def test_skipped_run_offers_the_deliveries_of_the_messages_that_it_draws(system):
+    run = simulate(system, seed=3, max_events=6)
+    for count in range(len(run)):
+        rest = run.skip(count)
+        table = tabulate_enabled_events(rest)
+        assert {row.id for row in table.get("deliver", [])} <= set(range(len(rest.message_records)))
+        for step in range(len(rest) + 1):
+            offered = {index for kind, index, _ in list_offered(rest, step, table) if kind == "deliver"}
+            drawn = {record.envelope for record in rest.message_records if record.sent <= step}
+            enabled = {
+                event.envelope for event in rest.configurations[step].list_events() if isinstance(event, Deliver)
+            }
+            assert {rest.message_records[index].envelope for index in offered} == enabled & drawn
+
+
 def test_long_run_has_no_table(monkeypatch):
     monkeypatch.setattr("consensus_lab.viz.scene.enabled_events.MAX_TOTAL_IN_FLIGHT", 10)
     assert tabulate_enabled_events(simulate(VOTE, seed=3)) is None
