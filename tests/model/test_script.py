@@ -142,7 +142,7 @@ def test_a_script_continues_a_run():
 @pytest.mark.parametrize("strict", [True, False])
 @pytest.mark.parametrize(("step", "problem"), [
     (lambda script: script.partition({"A", "B"}, {"C"}), "there is no node"),
-    (lambda script: script.partition([{A, B}, {C}]), "there is no node"),
+    (lambda script: script.partition([{A, B}, {C}]), "each group must be its own argument"),
     (lambda script: script.partition({A, B}, {3}), "there is no node 3"),
     (lambda script: script.partition(A, B), "a group must be"),
     (lambda script: script.deliver_all((A, B), ("A", "C")), "there is no node 'A'"),
