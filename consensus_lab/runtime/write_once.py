@@ -13,6 +13,7 @@ from threading import current_thread, main_thread
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.system import System
 from consensus_lab.model.values import Value
+from consensus_lab.model.values.snapshots import copy_value
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Get, PutIfAbsent
 
@@ -45,7 +46,14 @@ class WriteOnce(ABC):
         """Return a future that completes with the value once the variable is initialized."""
 
 
-class PolledFuture(Future):
+class ValueFuture(Future):
+    """A future that gives each caller a copy of its result, so that changing one doesn't change the variable."""
+
+    def result(self, timeout: float | None = None) -> Value:
+        return copy_value(super().result(timeout))
+
+
+class PolledFuture(ValueFuture):
     """A future that only another call of `final_value` can complete, so the main thread mustn't wait forever."""
 
     def result(self, timeout: float | None = None) -> Value:
@@ -148,7 +156,6 @@ class KeyWriteOnce(WriteOnce):
     def final_value(self) -> Future[Value]:
         if not self._future.done():
             answers = self._provider._execute(self._node, Get(self._key))
-            values = [answer for answer in answers if answer is not None]  # None means that the key has no value yet
-            if values:
+            if values := [answer for answer in answers if answer is not None]:  # None means that there is no value yet
                 self._future.set_result(values[0])
         return self._future

@@ -2,14 +2,17 @@
 
 import threading
 from concurrent.futures import Future
+from contextlib import nullcontext
 
 import pytest
 
 from consensus_lab import Node, ProtocolError, System
-from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
+from consensus_lab.protocols import Client, Coordinator, MajorityVote, Raft, TieBreakVote
+from consensus_lab.runtime import Cluster
 from consensus_lab.runtime.simulated_cluster import SimulatedCluster
 from consensus_lab.runtime.write_once import WriteOnce
 from tests.model.shared_memory import LockThenAct, Memory
+from tests.runtime.clusters import wait_until
 from tests.runtime.examples import Order, OrderState, user_of_the_day
 
 
@@ -87,6 +90,17 @@ def test_value_never_changes(make_handles):
     for value in ("blue", "red", "green"):
         bob.try_initialize(value)
         assert alice.final_value().result(timeout=0) == bob.final_value().result(timeout=0) == "red"
+
+
+@pytest.mark.parametrize("provider", [SimulatedCluster, pytest.param(Cluster, marks=pytest.mark.ci)])
+@pytest.mark.parametrize(("classes", "key"), [([MajorityVote], None), ([Raft, Client], "cart")], ids=["node", "key"])
+def test_changing_a_result_leaves_the_variable_alone(provider, classes, key):
+    with Cluster(classes) if provider is Cluster else nullcontext(SimulatedCluster(System(classes))) as cluster:
+        variable = cluster.write_once(len(classes) - 1, key)
+        variable.try_initialize({"items": ["tea"]})
+        wait_until(lambda: variable.final_value().done())
+        variable.final_value().result()["items"].append("jam")
+        assert variable.final_value().result() == {"items": ["tea"]}
 
 
 def race_threads(handles, threads=8):
