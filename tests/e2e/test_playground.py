@@ -164,6 +164,20 @@ def test_reset_restores_the_templates_menus(page, harness_url):
         expect(page.get_by_role("button", name=focused)).to_be_focused()
 
 
+def test_restored_code_has_the_menus_that_were_reset_with_it(page, harness_url):
+    open_playground(page, harness_url)
+    code, crashes = read_template("coordinator") + "# mine", page.get_by_label("Crashes")
+    enter_code(page, code)
+    for count in "1", "2":
+        crashes.select_option(label=count)
+        page.get_by_role("button", name="Reset").click()
+        expect(crashes.locator("option:checked")).to_have_text("0")
+        page.reload()
+        page.get_by_role("button", name="Restore my code").click()
+        expect(crashes.locator("option:checked")).to_have_text(count)
+        assert download_code(page) == code
+
+
 def test_changing_a_setting_marks_the_result_as_out_of_date(page, harness_url):
     choose(open_playground(page, harness_url), "Coordinator")
     notice = page.get_by_text("The settings have changed since this check.")

@@ -40,7 +40,12 @@ export interface Saved {
   backups: string[];
   /** The code that last passed the exercise. */
   passed: string | null;
+  /** The code that Reset last backed up, and the settings that it had. */
+  lastReset?: { text: string; settings: Settings };
 }
+
+const parseReset = ({ text, settings }: Record<string, unknown>) =>
+  typeof text === "string" ? { text, settings: parseSettings(settings) } : undefined;
 
 const sanitize = ({
   text,
@@ -48,12 +53,14 @@ const sanitize = ({
   settings,
   backups,
   passed,
+  lastReset,
 }: Record<string, unknown>): Saved => ({
   text: typeof text === "string" ? text : null,
   property: typeof property === "string" ? property : "",
   settings: parseSettings(settings),
   backups: Array.isArray(backups) ? backups.filter((code) => typeof code === "string") : [],
   passed: typeof passed === "string" ? passed : null,
+  lastReset: parseReset(Object(lastReset)),
 });
 
 const isSame = (a: Saved, b: Saved) => JSON.stringify(a) === JSON.stringify(b);
