@@ -57,6 +57,22 @@ def test_page_fetches_its_stills_only_for_print(site, page):
     assert printed == len(urls) == page.request.get(page.url).text().count('class="cl-still"') > 0
 
 
+def test_pdf_button_prints_once_the_stills_have_loaded(site, new_page):
+    page = new_page(reduced_motion="reduce")
+    page.add_init_script("""window.print = () => {
+        dispatchEvent(new Event("beforeprint"));
+        window.loaded = [...document.querySelectorAll(".cl-still")].filter(image => image.naturalWidth).length;
+        dispatchEvent(new Event("afterprint"));
+    }""")
+    load_page(page, f"{site}/book/01_consensus.html")
+    scroll_to_widget(page.locator("[data-widget=figure]").last)
+    page.evaluate(SETTLE)
+    page.locator(".btn-download-pdf-button").dispatch_event("click")
+    page.wait_for_function("'loaded' in window")
+    assert page.evaluate("loaded") == page.request.get(page.url).text().count('class="cl-still"') > 0
+    expect(page.locator(".cl-stage > figure > .cl-still")).to_have_count(0)
+
+
 def test_widget_that_fails_to_load_shows_its_still(site, new_page):
     page = new_page(logs=())
     page.context.route("**/_static/module-book-*", lambda route: route.abort())
