@@ -2,6 +2,7 @@
 
 import re
 
+import pytest
 from nbformat.v4 import new_code_cell
 from playwright.sync_api import expect
 
@@ -11,13 +12,25 @@ from tests.jupyterlab.files import EXPERIMENT, FIGURE, create_notebook, run, wai
 QUESTION = "from consensus_book.widgets import Predict\nPredict('any-rule')"
 KEYS = [*"amberxddvyz", "Shift+M", "Shift+A", "Control+Backspace", "Control+Shift+M", "Control+Shift+ArrowUp"]
 RECORD_COMMANDS = """() => {
-    window.commands = [];
+    const commands = window.commands = [];
     jupyterapp.commands.commandExecuted.connect((_, { id, args }) => args._luminoEvent && commands.push(id));
+}"""
+LISTEN = """capture => {
+    document.removeEventListener("keydown", jupyterapp, !capture);
+    document.addEventListener("keydown", jupyterapp, capture);
 }"""
 
 
-def test_typing_in_a_widget_runs_no_command(jupyter):
-    page = jupyter
+@pytest.fixture(params=["after the widget", "before the widget"])
+def page(request, jupyter):
+    """Yield Jupyter, handling keys when JupyterLab does, and then when Notebook does."""
+    is_before = request.param == "before the widget"
+    jupyter.evaluate(LISTEN, is_before)
+    yield jupyter
+    jupyter.evaluate(LISTEN, False)
+
+
+def test_typing_in_a_widget_runs_no_command(page):
     create_notebook(page, FIGURE, new_code_cell(EXPERIMENT), new_code_cell(QUESTION))
     run(page)
     page.evaluate(RECORD_COMMANDS)
@@ -32,8 +45,7 @@ def test_typing_in_a_widget_runs_no_command(jupyter):
     assert page.evaluate("commands") == ["runmenu:run"]
 
 
-def test_propose_puts_the_focus_in_its_field(jupyter):
-    page = jupyter
+def test_propose_puts_the_focus_in_its_field(page):
     create_notebook(page, "Figure(simulate(System(MajorityVote, 3, {0: 'red'})).rewind(1))")
     run(page)
     figure = page.locator(".cl-fig")

@@ -1,10 +1,6 @@
 /* What a widget needs to know about the notebook around it. */
 
 const S_KEY_CODE = 83; // Unlike `key`, this is the same on a keyboard with another alphabet.
-/** A character, the start of one, or an arrow that would collapse or expand a heading. */
-const TYPING_KEYS = /^(.|Dead|Process|ArrowLeft|ArrowRight)$/u;
-/** Merge, split and move cells, and collapse headings. */
-const CELL_KEYS_WITH_CTRL_SHIFT = /^([mM_-]|Arrow\w+)$/;
 
 /**
  * Return whether this is VS Code, where all of a notebook's outputs share one frame. That frame is
@@ -21,30 +17,11 @@ export function isSaveKey({ keyCode, ctrlKey, metaKey, shiftKey, altKey }: Keybo
 }
 
 /**
- * Return whether JupyterLab could take a key for a command that edits the notebook, such as "dd" or
- * Ctrl+Backspace. Those bindings match whatever has the focus, even if an ancestor suppresses
- * shortcuts. The keys that run a cell, save, or move up or down to another cell aren't among them.
- */
-export function isJupyterCellKey({
-  key,
-  ctrlKey,
-  metaKey,
-  shiftKey,
-  altKey,
-  target,
-}: KeyboardEvent) {
-  if (metaKey || altKey || !(target as Element).closest(".jp-Notebook")) return false;
-  if (!ctrlKey) return TYPING_KEYS.test(key);
-  return key === "Backspace" || (shiftKey && CELL_KEYS_WITH_CTRL_SHIFT.test(key));
-}
-
-/**
  * Keep a widget's own keys from the notebook. VS Code acts on every key that reaches it, even one
  * that has been handled, and takes Enter and plain letters for commands to the cell.
  */
 export function stopWidgetKey(event: KeyboardEvent) {
   const { key, ctrlKey, metaKey, defaultPrevented } = event;
   const isCellCommand = key === "Enter" || !(ctrlKey || metaKey || key === "Escape");
-  if (defaultPrevented || isJupyterCellKey(event) || (isVSCode() && isCellCommand))
-    event.stopPropagation();
+  if (defaultPrevented || (isVSCode() && isCellCommand)) event.stopPropagation();
 }

@@ -1,0 +1,39 @@
+/*
+ * Keeps what a reader types in a widget from running Jupyter's commands, such as "dd".
+ *
+ * Those bindings match whatever has the focus, even if an ancestor suppresses shortcuts. Stopping
+ * the event is enough for JupyterLab, but Notebook handles it before the widget does. Both leave a
+ * key alone if the focused element itself suppresses shortcuts, so it does, for that key only.
+ */
+
+import { SUPPRESS_SHORTCUTS } from "../ui/hooks.ts";
+
+const [SUPPRESS] = Object.keys(SUPPRESS_SHORTCUTS);
+/** A character, the start of one, or an arrow that would collapse or expand a heading. */
+const TYPING_KEYS = /^(.|Dead|Process|ArrowLeft|ArrowRight)$/u;
+/** Merge, split and move cells, and collapse headings. */
+const CELL_KEYS_WITH_CTRL_SHIFT = /^([mM_-]|Arrow\w+)$/;
+
+/** The keys that run a cell, save, or move up or down to another cell aren't among these. */
+function isCellKey({ key, ctrlKey, metaKey, shiftKey, altKey }: KeyboardEvent) {
+  if (metaKey || altKey) return false;
+  if (!ctrlKey) return TYPING_KEYS.test(key);
+  return key === "Backspace" || (shiftKey && CELL_KEYS_WITH_CTRL_SHIFT.test(key));
+}
+
+/** Guard the keys that are pressed within an element. Return a function that stops. */
+export function guardCellKeys(getContainer: () => Element | null) {
+  let marked: Element | undefined;
+  function onKeyDown(event: KeyboardEvent) {
+    marked?.removeAttribute(SUPPRESS);
+    marked = undefined;
+    const target = event.target as HTMLElement;
+    if (!isCellKey(event) || !getContainer()?.contains(target)) return;
+    // Jupyter leaves an editor's keys alone, and CodeMirror redraws if its attributes change.
+    if (target.isContentEditable || target.hasAttribute(SUPPRESS)) return;
+    marked = target;
+    marked.setAttribute(SUPPRESS, "");
+  }
+  addEventListener("keydown", onKeyDown, true);
+  return () => removeEventListener("keydown", onKeyDown, true);
+}
