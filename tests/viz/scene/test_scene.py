@@ -1,5 +1,6 @@
 """Scene structure and generic captions."""
 
+import copy
 import json
 
 import pytest
@@ -122,6 +123,31 @@ def test_restart_caption_names_the_lost_timers():
 
     run = Run(System(Resumes, 1, crashes=1, restarts=1), [Crash(0), Restart(0)])
     assert list_captions(run)[-1] == "A restarts. It starts its timer “retry”."
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "action"),
+    [
+        ([], [None], "adds none to read"),
+        ([], [[]], "adds none to read"),
+        ([None], [], "clears read"),
+        ([], None, "changes read from [] to None"),
+        (None, (), "changes read from None to ()"),
+        (1, "1", "changes read from 1 to '1'"),
+    ],
+    ids=repr,
+)
+def test_step_that_changes_a_field_is_not_said_to_change_nothing(old, new, action):
+    class Reader(Node):
+        read: object = old
+
+        def propose(self, value):
+            self.read = copy.deepcopy(new)
+
+        def receive(self, sender, message):
+            pass
+
+    assert list_captions(Run(System(Reader, 1), [Propose(0, "x")])) == [f"A proposes x. It {action}."]
 
 
 def test_drop_caption():
