@@ -119,7 +119,13 @@ def _as_pairs(value: Value) -> Value:
 def can_decide(system: System) -> bool:
     """Return whether any node's methods call ``decide``. If none does, a run isn't stuck for lack of a decision."""
     deciders = {cls for cls in system.classes if cls.decides}
-    return any(_mentions_decide(code) for cls in deciders for code in _iter_method_code(cls))
+    return any(_mentions(code, "decide") for cls in deciders for code in _iter_method_code(cls))
+
+
+def needs_majority(system: System) -> bool:
+    """Return whether any node's methods use ``majority`` or, as Raft's do, ``is_quorum``."""
+    codes = [code for cls in set(system.classes) for code in _iter_method_code(cls)]
+    return any(_mentions(code, "majority") or _mentions(code, "is_quorum") for code in codes)
 
 
 def _iter_method_code(cls: type[Node]) -> Iterator[CodeType]:
@@ -132,6 +138,6 @@ def _iter_method_code(cls: type[Node]) -> Iterator[CodeType]:
                 yield unwrap(attribute).__code__
 
 
-def _mentions_decide(code: CodeType) -> bool:
+def _mentions(code: CodeType, name: str) -> bool:
     nested = (constant for constant in code.co_consts if isinstance(constant, CodeType))
-    return "decide" in code.co_names or any(map(_mentions_decide, nested))
+    return name in code.co_names or any(_mentions(inner, name) for inner in nested)

@@ -5,6 +5,7 @@ have been written by anyone, and `read_untrusted_run` limits its size.
 """
 
 from collections.abc import Sequence
+from itertools import accumulate
 from math import inf
 from typing import Any
 
@@ -87,6 +88,13 @@ def read_untrusted_run(request: Request, context: Context) -> Run:
     if sum(configuration.in_flight_count for configuration in run.configurations) > MAX_TOTAL_IN_FLIGHT:
         raise ProtocolError("this run has too many messages in flight to replay here; open it in a notebook")
     return run
+
+
+def count_linkable_steps(run: Run) -> int:
+    """Return how many of a run's first steps are within the limits on events and messages of `read_untrusted_run`."""
+    totals = accumulate(configuration.in_flight_count for configuration in run.configurations)
+    drawable = sum(total <= MAX_TOTAL_IN_FLIGHT for total in totals)  # This counts step 0 too.
+    return min(drawable - 1, MAX_NODE_EVENTS // run.system.n) if run.system.n <= MAX_NODES else -1
 
 
 def _check_json_size(data: object) -> None:

@@ -239,7 +239,7 @@ def test_switches_are_grouped_under_the_rules_that_the_book_names():
 def test_continued_run_is_bounded():
     run = build_scene(play(servers=3, until=0))["run"]
     scene = handle_request({"type": "continue", "run": run, "at": 0, "seed": 1})["scene"]
-    assert 20 < len(scene["steps"]) < 200
+    assert len(scene["steps"]) < 40 and scene["ending"] == "A leads term 1. The run goes on."
 
 
 @pytest.mark.parametrize(

@@ -85,7 +85,7 @@ class Echo(Machine):
 def test_each_command_is_proposed_as_itself_in_a_fork_that_precedes_it(machine):
     figure = Figure(Run(System([replicate(machine)] * 3 + [Client]), [Propose(3, machine.commands)]))
     fork = send(figure, "extend", get_scene(figure), at=0, event={"kind": "crash", "node": 0})
-    fork = send(figure, "continue", fork, at=1, seed=1, limit=1)
+    fork = send(figure, "continue", fork, at=1, seed=1)
     for scene in get_scene(figure), send(figure, "open", fork):
         for label, command in zip(scene["proposals"], machine.commands, strict=True):
             assert propose(figure, scene, 0, 1, label).events == (Propose(1, command),)

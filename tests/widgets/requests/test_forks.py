@@ -55,7 +55,7 @@ def test_invalid_outages_are_rejected(outages):
 
 def test_built_in_property_is_checked_by_name():
     run = read_from_old_leader()
-    request = build_request("continue", run, at=len(run), seed=1, limit=1, properties=["Linearizable", "Unknown"])
+    request = build_request("continue", run, at=len(run), seed=1, properties=["Linearizable", "Unknown"])
     result = handle_request(request, run.system.classes)["scene"]["properties"][-1]
     assert result["name"] == "Linearizable" and result["violated"]
 
@@ -68,9 +68,8 @@ def test_kernel_checks_custom_property():
 
 
 def crash_and_continue(run, at, node):
-    """Send the two requests that a figure sends when a reader crashes a node, and return the scene."""
-    extended = handle_request({"type": "extend", "run": run, "at": at, "event": {"kind": "crash", "node": node}})
-    request = {"type": "continue", "run": extended["scene"]["run"], "at": at + 1, "seed": 1, "limit": 120}
+    """Send the request that a figure sends when a reader crashes a node, and return the scene."""
+    request = {"type": "continue", "run": run, "at": at, "event": {"kind": "crash", "node": node}, "seed": 1}
     return handle_request(json.loads(json.dumps(request)))["scene"]
 
 
@@ -91,5 +90,5 @@ def test_fork_of_a_fork_has_moments_for_its_election_and_keeps_some_earlier_ones
         first_election, *later_elections = list_elections(scene)
         new_election = min(step for step in later_elections if step > crash)
         assert {first_election, crash, new_election} <= set(steps)
-        assert 5 <= sum(step > crash for step in steps) <= 6
+        assert not any("ignores" in caption for step, caption in scene["moments"] if step > crash)
         run, at, leader = json.loads(json.dumps(scene["run"])), new_election, scene["steps"][new_election - 1]["node"]

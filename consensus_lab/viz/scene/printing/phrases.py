@@ -10,6 +10,7 @@ from consensus_lab.model.values.text import join_words
 FIRST_STRONG_ISOLATE = "\u2068"
 POP_DIRECTIONAL_ISOLATE = "\u2069"
 MAX_SHORT_LABEL = 10  # characters
+NUMBERS = "zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"
 
 
 class FieldVerbs(NamedTuple):
@@ -66,6 +67,11 @@ def _get_first_word(phrase: str) -> str:
 def count_words(text: str) -> int:
     """Return the number of words in `text`."""
     return len(text.split())
+
+
+def spell(number: int) -> str:
+    """Return a count as a word, or in digits from 10 on."""
+    return NUMBERS[number] if number < len(NUMBERS) else str(number)
 
 
 def format_float(number: float) -> str:

@@ -26,7 +26,7 @@ def test_the_run_shows_the_code_and_can_be_forked(name):
     assert stage["open"]["step"] == stage["entries"][0]["step"]
     scene = get_main_scene(stage["entries"][0])
     assert scene["code"] and len(stage["entries"][0]["fields"]) == len(stage["roles"]) == len(scene["names"])
-    inner = {"type": "continue", "run": scene["run"], "at": len(scene["steps"]) - 1, "seed": 1, "limit": 5}
+    inner = {"type": "continue", "run": scene["run"], "at": len(scene["steps"]) - 1, "seed": 1}
     fork = send({"type": "with", "exercise": name, "code": read_listing(name), "request": inner})["scene"]
     assert fork["run"]["events"][: inner["at"]] == scene["run"]["events"][:-1]
     assert {prop["name"] for prop in fork["properties"]} >= {prop["name"] for prop in scene["properties"]}

@@ -30,7 +30,7 @@ class AddServer(Message):
 
     server: int
 
-    label = "add {server}"
+    label = caption = "add {server}"
 
 
 class RemoveServer(Message):
@@ -38,7 +38,7 @@ class RemoveServer(Message):
 
     server: int
 
-    label = "remove {server}"
+    label = caption = "remove {server}"
 
 
 class MembershipRaft(Raft):

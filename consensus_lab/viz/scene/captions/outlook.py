@@ -1,0 +1,59 @@
+"""Say what holds a reader's fork up at its last step, and whether it would go on."""
+
+from collections.abc import Iterator
+from math import inf
+
+from consensus_lab.model.lifetimes import MessageRecord
+from consensus_lab.model.properties.definitions import Termination
+from consensus_lab.model.properties.fairness import is_paused, omit_delivered
+from consensus_lab.model.run import Run
+from consensus_lab.viz.scene.appearance import needs_majority
+from consensus_lab.viz.scene.logs import list_servers
+from consensus_lab.viz.scene.majorities import list_members
+from consensus_lab.viz.scene.printing.phrases import spell
+from consensus_lab.viz.scene.view_model import RunViewModel
+
+
+def tell_outlook(view_model: RunViewModel, is_endless: bool) -> Iterator[str]:
+    """Yield the sentences that close a fork's ending. `is_endless` says whether the run violates Termination."""
+    run = view_model.run
+    has_log = bool(list_servers(view_model))
+    is_finished = not has_log and Termination().is_satisfied(run.last)
+    if not is_finished and (shortage := _describe_shortage(view_model)):
+        yield shortage
+
+    if not is_paused(run) and omit_delivered(run).is_quiescent():
+        if has_log:  # Any other ending has said so.
+            yield "Nothing more can happen."
+        return
+    arriving = [record.envelope for record in run.message_records if record.end is None and not _is_held(run, record)]
+    if not is_paused(run) and run.last.with_messages(arriving).is_quiescent():
+        yield "Nothing more can happen while the partition lasts."
+        return
+    if not is_finished and any(outage.pairs and outage.end == inf for outage in run.outages):
+        yield "The partition doesn’t heal."
+    yield "This can go on forever." if is_endless else "The run goes on."
+
+
+def _describe_shortage(view_model: RunViewModel) -> str:
+    """Say that too few servers are up for the majority that their protocol needs, or return "" if that isn't so."""
+    run = view_model.run
+    servers = run.system.servers
+    live = set(servers) - run.last.crashed
+    noun = "node" if len(servers) == run.system.n else "server"
+    if servers and not live:
+        return f"Every {noun} is down."
+    if len(live) > len(servers) // 2 or not needs_majority(run.system):
+        return ""
+    for node in live.intersection(list_servers(view_model)):
+        members = list_members(view_model, len(run), node)
+        if len(live.intersection(members)) > len(members) // 2:
+            return ""
+    return f"With {spell(len(live))} of {spell(len(servers))} {noun}s up, there is no majority."
+
+
+def _is_held(run: Run, message: MessageRecord) -> bool:
+    """Return whether a message was sent into a partition that never heals."""
+    time = run.times[message.sent - 1] if message.sent else 0
+    link = message.envelope.sender, message.envelope.receiver
+    return any(outage.start <= time and outage.end == inf and link in outage.pairs for outage in run.outages)

@@ -1,0 +1,94 @@
+"""The runs that a reader makes from the book's figures stop at the right step, and their captions are true."""
+
+import random
+
+import pytest
+
+from tests.book.moves import list_captions, list_moves, read_figures
+from tests.house_style import HOUSE_NOTEBOOKS
+
+CHAPTERS = [path.stem for path in HOUSE_NOTEBOOKS if path.name.startswith("0")]
+
+
+def list_elections(scene, after):
+    return [each["step"] for each in scene["majorities"] if " wins term " in each["text"] and each["step"] > after]
+
+
+def assert_told(scene, at):
+    """Assert that the move after step `at` is a moment, and so are the first decision, election and commit."""
+    later = [each for each in scene.get("majorities", ()) if each["step"] > at]
+    commits = [each["step"] for each in later if "index" in each]
+    elections = [each["step"] for each in later if " wins term " in each["text"]]
+    decisions = [
+        number for number, step in enumerate(scene["steps"], 1) if number > at and step.get("mark") == "decide"
+    ]
+    assert {at + 1, *commits[:1], *elections[:1], *decisions[:1]} <= {step for step, _ in scene["moments"]}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("page", CHAPTERS)
+def test_each_kind_of_move_plays_on_and_opens_from_its_link(page):
+    figures = read_figures(page)
+    assert figures
+    for title, shown in figures.items():
+        options = [(at, move) for at in shown.stops for move in list_moves(shown.scene, at)]
+        random.Random(title).shuffle(options)
+        for at, move in {move["kind"]: (at, move) for at, move in options}.values():
+            scene = shown.fork(at, **move)
+            assert_told(scene, at)
+            assert "run ends" not in scene["ending"]
+            opened = shown.send(type="open", run=scene["run"], fork=at)
+            assert opened["moments"] == scene["moments"], (title, at, move)
+
+
+@pytest.mark.ci
+def test_failover_is_most_of_its_fork():
+    scene = read_figures("05_replication")["Prepare once"].fork(8, kind="crash", node=0)
+    assert len(scene["steps"]) < 80
+    assert scene["ending"].endswith("The run goes on.") and "run ends" not in scene["ending"]
+
+
+@pytest.mark.ci
+def test_fork_that_ends_is_shown_whole():
+    scene = read_figures("04_paxos")["Why Paxos is safe"].fork(22, kind="propose", node=2, value="blue")
+    assert len(scene["steps"]) > 150
+    assert scene["ending"].startswith("Every node decided red") and "goes on" not in scene["ending"]
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize(("title", "at"), [("A disruptive server", 14), ("Two overlapping changes", 43)])
+def test_recurring_elections_are_shown_once(title, at):
+    scene = read_figures("deeper/raft_production")[title].fork(at, seed=2)
+    first, *_ = list_elections(scene, at)
+    assert first in dict(scene["moments"])
+    assert scene["ending"].endswith("The run goes on.")
+
+
+@pytest.mark.ci
+def test_ending_says_that_there_is_no_majority():
+    scene = read_figures("04_paxos")["A restart"].fork(6, kind="crash", node=0)
+    assert scene["ending"].endswith("With one of three nodes up, there is no majority. The run goes on.")
+
+
+@pytest.mark.ci
+def test_follower_applies_an_entry_and_does_not_commit_it():
+    scene = read_figures("05a_raft_rules")["Matching by index"].fork(48, kind="timeout", node=0, name="election")
+    assert "A applies x=2. State machine safety is violated." in list_captions(scene, 48)
+    assert "A applies x=2" in [majority["text"] for majority in scene["majorities"]]
+
+
+@pytest.mark.ci
+def test_servers_are_named_in_captions():
+    scene = read_figures("05_replication")["Prepare once"].fork(4, kind="propose", node=2, value="Put y 2")
+    assert any("adds B to in_sync" in step["caption"] for step in scene["steps"])
+    changes = read_figures("deeper/raft_production")["Two overlapping changes"]
+    scene = changes.fork(22, kind="propose", node=1, value="AddServer 4")
+    assert list_captions(scene, 22)[0] == "S2 is told to add S5. Nothing changes."
+
+
+@pytest.mark.ci
+def test_every_proposal_that_is_offered_can_be_made():
+    shown = read_figures("05b_building_on_the_log")["A late write"]
+    assert shown.scene["proposers"] == [2, 3]  # The lock and the storage server take none.
+    scene = shown.fork(4, kind="propose", node=3, value="old")
+    assert list_captions(scene, 4)[0] == "B proposes old. Nothing changes."

@@ -1,0 +1,151 @@
+"""Where a reader's fork stops, where it pauses, and what its last caption says."""
+
+import json
+from math import inf
+
+import pytest
+
+from consensus_lab import Crash, Message, Node, Partition, Propose, Run, Script, System, never, simulate
+from consensus_lab.protocols import Coordinator, MajorityVote, Paxos, Put, Raft
+from consensus_lab.protocols.paxos.synod import Accept, Prepare, Promise
+from consensus_lab.viz.scene.build import build_scene
+from consensus_lab.widgets.requests import parsing
+from consensus_lab.widgets.requests.dispatch import handle_request
+
+
+class Ping(Message):
+    pass
+
+
+class Ticker(Node):
+    """Count forever, and do one new thing at the 50th tick."""
+
+    ticks: int = 0
+    is_old: bool = False
+    decides = False
+
+    def start(self):
+        self.set_timer("tick")
+
+    def timeout(self, name):
+        self.ticks += 1
+        self.is_old = self.ticks >= 50
+        self.set_timer("tick")
+
+
+class Pinger(Node):
+    """Ask forever, and decide only on an answer."""
+
+    def propose(self, value):
+        self.set_timer("retry")
+
+    def timeout(self, name):
+        self.send(1, Ping())
+        self.set_timer("retry")
+
+    def receive(self, sender, message):
+        self.decide("red")
+
+
+class Gambler(Node):
+    def propose(self, value):
+        self.decide(self.choose([value, value.upper()]))
+
+    def receive(self, sender, message):
+        pass
+
+
+def fork(run, at=None, action="continue", properties=(), **event):
+    request = {"type": action, "run": build_scene(run, lift_budgets=True)["run"], "seed": 1}
+    request |= {"at": len(run) if at is None else at} | ({"event": event} if event else {})
+    return handle_request(json.loads(json.dumps(request)), run.system.classes, properties)["scene"]
+
+
+def list_captions(scene, at):
+    return [caption for step, caption in scene["moments"] if step > at]
+
+
+def test_endless_run_stops_after_the_last_new_thing():
+    scene = fork(Run(System(Ticker, 1)))
+    assert len(scene["steps"]) == 50
+    assert scene["ending"] == "So far, ticks is 50 at every node. The run goes on."
+
+
+def test_endless_run_does_not_stop_before_a_violation():
+    scene = fork(Run(System(Ticker, 1)), properties=[never(lambda c: c[0].ticks == 90, "Young")])
+    assert [verdict["violated"] for verdict in scene["properties"] if verdict["name"] == "Young"] == [90]
+
+
+def test_endless_retry_goes_round_once_and_violates_termination():
+    scene = fork(Run(System(Pinger, 2, {0: "red"}), [Propose(0, "red")]), kind="crash", node=1)
+    assert "This can go on forever." in scene["ending"] and len(scene["steps"]) < 10
+
+
+def test_fork_stops_within_the_limits_of_a_link(monkeypatch):
+    monkeypatch.setattr(parsing, "MAX_NODE_EVENTS", 30)
+    scene = fork(Run(System(Ticker, 1)))
+    assert len(scene["steps"]) == 30
+    assert "scene" in handle_request({"type": "open", "run": scene["run"]}, Ticker)
+
+
+@pytest.mark.ci
+def test_crash_that_changes_nothing_is_followed_only_by_the_ending():
+    run = simulate(System(Raft, 3, {0: Put("x", 1)}), seed=1, until=60)
+    follower = next(node for node in run.system.nodes if run.last[node].role == "follower")
+    crash, ending = list_captions(fork(run, kind="crash", node=follower), len(run))
+    assert "crashes" in crash and ending.endswith("is committed. The run goes on.")
+
+
+def test_late_replies_are_not_told():
+    scene = fork(Run(System(Paxos, 5)), kind="propose", node=0, value="red")
+    assert any("ignores" in step.get("story", "") for step in scene["steps"])
+    assert not any("ignores" in caption for caption in list_captions(scene, 0))
+
+
+def test_coordinator_is_seen_to_ignore_a_second_proposal():
+    run = simulate(System(Coordinator, 3, {0: "red"}))
+    move, refusal = list_captions(fork(run, kind="propose", node=1, value="blue"), len(run))
+    assert move.startswith("B proposes blue") and "blue” from B and ignores it" in refusal
+
+
+def test_acceptor_is_seen_to_keep_its_promise():
+    script = Script(System(Paxos, 3))
+    script.propose(0, "red").deliver(0, 1, Prepare).deliver(1, 0, Promise)
+    script.propose(2, "blue").deliver(2, 1, Prepare)
+    captions = list_captions(fork(script.run, kind="crash", node=0), len(script.run))
+    assert any(f"{Accept.__name__} 1A red from A and ignores it" in caption for caption in captions)
+
+
+def test_move_that_does_nothing_says_so():
+    run = simulate(System(Paxos, 3, {0: "red"}))
+    (caption,) = list_captions(fork(run, kind="propose", node=0, value="blue"), len(run))
+    assert caption.startswith("A proposes blue. Nothing changes.")
+
+
+def test_unplanned_proposal_can_make_a_random_choice():
+    scene = fork(Run(System(Gambler, 1)), kind="propose", node=0, value="red")
+    assert scene["steps"][0]["effect"] in ("decides red", "decides RED")
+
+
+@pytest.mark.parametrize("action", ["extend", "continue"])
+@pytest.mark.parametrize(("at", "tense"), [(0, "is violated"), (1, "was violated earlier")])
+def test_only_a_violation_since_the_move_is_in_the_present_tense(action, at, tense):
+    run = Run(System(MajorityVote, 3, crashes=2), [Crash(2)])
+    scene = fork(run, at, action, [never(lambda c: c.crashed, "Health")], kind="crash", node=0)
+    assert scene["ending"].startswith(f"“Health” {tense}")
+
+
+def test_run_that_is_simulated_from_step_0_is_a_fork():
+    assert fork(Run(System(Ticker, 1)), at=0)["ending"].endswith("The run goes on.")
+
+
+def test_run_that_only_a_partition_holds_up_is_not_said_to_go_on():
+    run = simulate(System(MajorityVote, 3, {0: "red"}), faults=[Partition(0, inf, [{0}, {1, 2}])])
+    ending = fork(run, kind="crash", node=1)["ending"]
+    assert ending.endswith("Nothing more can happen while the partition lasts.")
+
+
+@pytest.mark.parametrize(("protocol", "is_blamed"), [(MajorityVote, True), (Coordinator, False)])
+def test_only_a_protocol_that_counts_is_held_up_by_a_lost_majority(protocol, is_blamed):
+    run = Run(System(protocol, 3, {0: "red"}, crashes=2), [Crash(2)])
+    assert ("there is no majority" in fork(run, kind="crash", node=1)["ending"]) == is_blamed
