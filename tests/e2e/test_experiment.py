@@ -73,6 +73,14 @@ def test_explore_shows_the_code_of_every_setting(open_experiments):
         experiment.get_by_role("button", name="Back to the text").click()
 
 
+def test_recorded_figure_offers_no_moves(open_experiments):
+    (experiment,) = open_experiments("01_consensus", ".cl-trial")
+    experiment.locator("[data-node='0']").dispatch_event("click")
+    expect(experiment.locator(".cl-inspector button")).to_have_count(1)  # It closes the inspector.
+    experiment.get_by_role("button", name="Explore").click()
+    expect(experiment.get_by_role("tab")).to_have_text(["Code", "Events", "Diagram"])
+
+
 def test_animation_shows_the_run_of_its_setting(open_experiments):
     (experiment,) = open_experiments("02_voting", ".cl-trial")
     experiment.get_by_role("slider", name="Crashes").press("End")

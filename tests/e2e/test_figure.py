@@ -9,6 +9,7 @@ from consensus_lab import Crash, Partition, Restart, Run, System, explore, never
 from consensus_lab.protocols import Raft
 from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.widgets import Figure, Stage
+from tests.book.moves import read_figures
 from tests.e2e.figures import MEASURE_OVERLAP, MOMENTS, SPLIT, VOTE, assert_fits, build_figures, every_screen, seek
 from tests.e2e.sharing import expect_step, go_to, list_branches, open_tab, press
 
@@ -123,13 +124,52 @@ def test_fork_replaces_the_narration_until_reset(show, name):
     page.locator(":is([data-node='1'], [data-at='1']):visible").last.click()
     press(page, "Crash")
     caption(page).get_by_text("B crashes").wait_for()
-    assert [request["type"] for request in page.evaluate("requests")] == ["extend", "continue"]
+    assert [request["type"] for request in page.evaluate("requests")] == ["continue"]
     assert_fits(page.locator(".cl-fig"), 560)
     assert caption(page).inner_text() not in (MOMENTS[-1][1], "It ends.")
     page.keyboard.press("End")
     expect(caption(page)).to_contain_text(re.compile("decide|committed|lead"))
     press(page, "Back to the original run")
     assert caption(page).text_content() == original
+
+
+def crash(scope, node):
+    scope.locator(f":is([data-node='{node}'], [data-at='{node}']):visible").last.dispatch_event("click")
+    press(scope, "Crash")
+
+
+def test_each_move_is_shown_and_keeps_the_earlier_ones(show):
+    page = show(Figure(simulate(VOTE.replace(crashes=3), seed=1), still=1), reduced_motion="reduce")
+    for node, name in enumerate("ABC"):
+        crash(page, node)
+        expect(caption(page)).to_contain_text(f"{name} crashes")
+        expect(page.locator(".node[data-state=crashed]")).to_have_count(node + 1)
+
+
+def test_move_that_was_made_in_explore_plays_on_in_the_figure(show):
+    page = show(Figure(simulate(VOTE, seed=1), still=1), reduced_motion="reduce")
+    press(page, "Explore")
+    crash(page.locator(".cl-explorer"), 4)
+    expect(page.locator(".cl-explorer").get_by_role("button", name="Undo")).to_be_visible()
+    press(page, "Back to the text")
+    press(page, "Back to the original run")
+    crash(page, 4)
+    expect(caption(page)).to_contain_text("E crashes")
+    page.keyboard.press("End")
+    expect(caption(page)).not_to_contain_text("E crashes")
+
+
+def test_timeline_labels_only_the_live_leader(show):
+    payload = read_figures("05_replication")["Prepare once"].payload
+    page = show(build_figures()["spacetime"], payload=payload, reduced_motion="reduce")
+    page.locator(".cl-track input").fill("1")
+    label = page.locator(".cl-picture .field", has_text="leader")
+    first = label.bounding_box()
+    crash(page, 0)
+    expect(caption(page)).to_contain_text("A crashes")
+    expect(label).to_have_count(0)
+    page.keyboard.press("End")
+    assert label.bounding_box()["y"] > first["y"]
 
 
 def test_fork_keeps_the_partition_and_the_chips(show):

@@ -87,6 +87,19 @@ def test_link_to_a_fork_of_one_side_shows_both_as_they_were(show):
     assert assert_link_round_trips(show, page, figure).startswith("#figure=right&step=2&fork=")
 
 
+@pytest.mark.parametrize("sides", [[0], [0, 1]], ids=str)
+def test_link_to_a_fork_keeps_a_narrated_other_run_where_it_was(show, sides):
+    runs = {"Left": simulate(VOTE, seed=1), "Right": simulate(VOTE, seed=2)}
+    figure = Figure(runs, moments=[("start", "They start."), ((4, 14), "One is ahead."), ("end", "They end.")])
+    page = show(figure, **REDUCED)
+    seek(page, 1)
+    for side in sides:
+        page.locator(".cl-pane").nth(side).locator(".node[data-node='1']").dispatch_event("click")
+        press(page, "Crash")
+        expect(page.locator(".cl-pane").nth(side).locator(".node[data-state=crashed]")).to_have_count(1)
+    assert ("&other-data=" in assert_link_round_trips(show, page, figure)) == (len(sides) == 2)
+
+
 def test_link_carries_a_run_that_was_simulated_in_explore(show):
     figure = Figure(SPLIT, moments=MOMENTS)
     page = show(figure, **REDUCED)

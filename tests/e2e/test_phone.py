@@ -184,3 +184,9 @@ def test_explore_shows_the_whole_cluster_on_a_phone_on_its_side(open_page, scree
         page.wait_for_function(IS_UNCOVERED, arg=".cl-explorer .cl-main .cl-picture > svg")
         page.get_by_role("button", name="Back to the text").click()
         expect(page.locator(".cl-explorer")).to_have_count(0)
+
+
+@pytest.mark.parametrize("screen", [PHONE, slow(SMALL_PHONE)], ids=["phone", "small phone"])
+def test_explore_shows_the_whole_picture_on_an_upright_phone(open_page, screen):
+    page = open_page("05_replication.html#run=raft-survives-a-partition&step=68", screen)
+    expect_uncovered(page, ".cl-explorer .cl-canvas", ".cl-explorer .cl-close", ".cl-explorer .cl-transport")

@@ -15,9 +15,9 @@ test("a step's caption begins with the changes to the network", () => {
   assert.equal(listCaptions({ steps })[4], "The partition heals. B restarts.");
 });
 
-test("a fork keeps the faults of the caption that it replaces", () => {
+test("a recorded fork keeps the faults of the caption that it replaces", () => {
   const moments = [[4, "A crashes. B crashes. The partition heals. B restarts."]];
-  const chosen = chooseMoments({ steps, stepCount: 5, moments, fork: { step: 0 } });
+  const chosen = chooseMoments({ steps, stepCount: 5, moments, fork: { step: 0 } }, true);
   assert.deepEqual(
     chosen.map(({ text }) => text),
     ["The run starts here.", "A crashes.", "B crashes.", "The partition heals. B restarts."],
@@ -28,7 +28,10 @@ test("a fork keeps the faults of the caption that it replaces", () => {
 const createFork = (...chosen) => ({
   steps: steps.map((step, i) => (chosen.includes(i + 1) ? { ...step, by: "reader" } : step)),
   stepCount: 5,
-  moments: [[5, "The end."]],
+  moments: [
+    [4, "The news."],
+    [5, "The end."],
+  ],
   fork: { step: 3 },
 });
 
@@ -37,6 +40,14 @@ test("a figure has a step for each of the reader's moves, even before the last f
   assert.deepEqual(listMoments(createFork()), [4, 5]);
   assert.deepEqual(listMoments(createFork(3)), [3, 4, 5]);
   assert.deepEqual(listMoments(createFork(1, 3)), [1, 3, 4, 5]);
+});
+
+test("a reader's fork pauses only where Python says", () => {
+  const run = { ...createFork(), fork: { step: 1 } };
+  assert.deepEqual(
+    chooseMomentsAfterFork(run, false).map(({ text }) => text),
+    ["The news.", "The end."],
+  );
 });
 
 test("a link's first step is the one after the fork", () => {

@@ -116,7 +116,7 @@ function Animation({ figure, listings, address, handle }: AnimationProps) {
   const payload = useMemo(() => restoreCode(figure, listings), [figure]);
   const services = useServices();
   const withoutPython = useMemo(
-    () => ({ ...services, request: null, findEditor: undefined }),
+    () => ({ ...services, request: null, isReadOnly: true, findEditor: undefined }),
     [services],
   );
   return (

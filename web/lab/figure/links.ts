@@ -8,6 +8,9 @@
  * A fork's steps count from where it forks. The figure also lists the reader's moves before that,
  * and those steps are 0, -1 and so on.
  *
+ * Once either of two runs has forked, each has a place of its own. The parked one's has the same
+ * fields, with `other-` before their names. Its step has a fraction if it was parked in motion.
+ *
  * `observer=on` or `observer=off` follows if the reader has switched that view. player/links.ts
  * describes `data`.
  */
@@ -16,9 +19,10 @@ import { encode } from "../player/links.ts";
 import type { Session } from "../player/session.ts";
 import { chooseMomentsAfterFork } from "../player/stops.ts";
 
-export interface FigureLink {
-  /** The ID of the run's entry. */
-  id: string;
+const OTHER = "other-";
+
+/** A run of one pane, and a moment of it. */
+export interface Place {
   /** The index of the key moment, counted from the fork. It may be out of range, or not a number. */
   moment: number;
   /** The index of the recorded branch. The same applies. */
@@ -27,8 +31,22 @@ export interface FigureLink {
   data: string | null;
   /** The number of events that this run shares with the one from which it forked, if it did. */
   fork: number | null;
+}
+
+export interface FigureLink {
+  /** The ID of the active run's entry. */
+  id: string;
+  place: Place;
+  /** Where the other pane is parked, if it is. */
+  other: Place | null;
   /** Null leaves the choice to the narration. */
   isObserving: boolean | null;
+}
+
+/** What a pane shows: its session's current run, at a position among the key moments. */
+interface Shown {
+  session: Session;
+  position: number;
 }
 
 /** Return how many of a figure's moments come before the one that a link calls step 1. */
@@ -36,38 +54,50 @@ export function countEarlierMoments(session: Session) {
   const run = session.run.value;
   if (session.isRecorded || !run.fork) return 0;
   const { step } = run.fork;
-  return chooseMomentsAfterFork(run).filter(({ k }) => k <= step && k < run.stepCount).length;
+  return chooseMomentsAfterFork(run, false).filter(({ k }) => k <= step && k < run.stepCount)
+    .length;
 }
 
-/** Return the query for a key moment of a session's current run. */
+/** Return the query for a key moment of the active pane, and for the other if that is parked. */
 export async function createFigureQuery(
-  session: Session,
-  moment: number,
+  active: Shown,
+  parked: Shown | undefined,
   isObserving: FigureLink["isObserving"],
 ) {
-  const step = moment - countEarlierMoments(session) + 1;
-  const query = new URLSearchParams({ figure: session.entry.id, step: `${step}` });
+  const query = new URLSearchParams({ figure: active.session.entry.id });
+  await writePlace(query, "", active);
+  if (parked) await writePlace(query, OTHER, parked);
   if (isObserving !== null) query.set("observer", isObserving ? "on" : "off");
-  if (session.isOriginal.value) return query;
-  if (session.isRecorded) {
-    query.set("branch", `${session.location.value.branch + 1}`);
-    return query;
-  }
-  const { fork, run } = session.run.value;
-  if (fork) query.set("fork", `${fork.step}`);
-  query.set("data", await encode(run));
   return query;
 }
 
-export function readFigureQuery(query: URLSearchParams): FigureLink {
-  const getIndex = (name: string) => Number(query.get(name) ?? 1) - 1;
-  const fork = query.get("fork") ?? "";
+async function writePlace(query: URLSearchParams, prefix: string, { session, position }: Shown) {
+  const step = Math.max(position, 0) - countEarlierMoments(session) + 1;
+  query.set(`${prefix}step`, `${Number(step.toFixed(3))}`);
+  if (session.isOriginal.value) return;
+  if (session.isRecorded) {
+    query.set(`${prefix}branch`, `${session.location.value.branch + 1}`);
+    return;
+  }
+  const { fork, run } = session.run.value;
+  if (fork) query.set(`${prefix}fork`, `${fork.step}`);
+  query.set(`${prefix}data`, await encode(run));
+}
+
+function readPlace(query: URLSearchParams, prefix: string): Place {
+  const getIndex = (name: string) => Number(query.get(prefix + name) ?? 1) - 1;
+  const fork = query.get(`${prefix}fork`) ?? "";
   return {
-    id: query.get("figure") ?? "",
     moment: getIndex("step"),
     branch: getIndex("branch"),
-    data: query.get("data"),
+    data: query.get(`${prefix}data`),
     fork: /^\d+$/.test(fork) ? Number(fork) : null,
-    isObserving: query.has("observer") ? query.get("observer") === "on" : null,
   };
 }
+
+export const readFigureQuery = (query: URLSearchParams): FigureLink => ({
+  id: query.get("figure") ?? "",
+  place: readPlace(query, ""),
+  other: query.has(`${OTHER}step`) ? readPlace(query, OTHER) : null,
+  isObserving: query.has("observer") ? query.get("observer") === "on" : null,
+});

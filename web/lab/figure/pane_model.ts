@@ -85,7 +85,7 @@ export function createPaneModel(options: PaneOptions): PaneModel {
     // Captions apply only to the run that they were written for. A seed or a branch that the reader
     // has added has no narration, so it gets its scene's own key moments.
     const narration = seed === 0 ? payload.moments?.[side][branch] : undefined;
-    return fillCaptions(run, narration ?? chooseMomentsAfterFork(run));
+    return fillCaptions(run, narration ?? chooseMomentsAfterFork(run, session.isRecorded));
   });
   const timing = computed(() => plan(session.run.value, moments.value));
   const timingWithLeadIn = computed(() => {

@@ -13,6 +13,7 @@ import { NO_SCROLL, useKeptFocus } from "../ui/hooks.ts";
 import { NodeIcon, Swatch } from "../ui/icons.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Popup } from "../ui/popup.tsx";
+import { useServices } from "../ui/services.ts";
 import type { Tasks } from "../ui/tasks.ts";
 import { Text } from "../ui/text.tsx";
 import type { Target } from "../views/view.ts";
@@ -68,8 +69,9 @@ function listTimerRows(before: NodeState, now: NodeState): Row[] {
   }));
 }
 
-/** A server's own write isn't in the clients' history, so a correct read of it would look wrong. */
-export function canPropose({ clients, properties }: Run, node: number) {
+export function canPropose({ clients, proposers, properties }: Run, node: number) {
+  if (proposers && !proposers.includes(node)) return false;
+  // A server's own write isn't in the clients' history, so a correct read of it would look wrong.
   if (!clients || clients.includes(node)) return true;
   return !properties.some(({ name }) => name === "Linearizable");
 }
@@ -153,6 +155,7 @@ interface Props {
 
 export function Inspector(props: Props) {
   const { run, k, target, tasks, anchor, avoid, onClose } = props;
+  const { isReadOnly } = useServices();
   const { glyph, title, subtitle, rows, actions } =
     target.msg === undefined
       ? inspectNode(run, k, target.node)
@@ -175,7 +178,9 @@ export function Inspector(props: Props) {
           </div>
         ))}
       </dl>
-      <Actions {...props} actions={actions.filter(({ move }) => isAllowed(run, move.kind))} />
+      {!isReadOnly && (
+        <Actions {...props} actions={actions.filter(({ move }) => isAllowed(run, move.kind))} />
+      )}
       <Notice tasks={tasks} />
     </Popup>
   );

@@ -34,11 +34,21 @@ export function matchesMove(
  * drop also matches a branch that drops the same message later. `steps[fork.step]` is the first
  * step that a branch doesn't share with its parent.
  */
-export const findBranch = (branches: Scene[], current: number, move: EventRequest, k: number) =>
-  branches.findIndex(({ fork, steps }) => {
+export const findBranch = (
+  branches: Scene[],
+  current: number,
+  move: EventRequest,
+  k: number,
+  isUsable = (_scene: Scene) => true,
+) =>
+  branches.findIndex((scene) => {
+    const { fork, steps } = scene;
     if (fork?.branch !== current || !matchesMove(steps[fork.step], move)) return false;
-    return move.kind === "drop" ? k <= fork.step : k === fork.step;
+    return isUsable(scene) && (move.kind === "drop" ? k <= fork.step : k === fork.step);
   });
+
+/** Return whether a run ends with a move in Explore. One that was simulated from there has a seed. */
+export const isWaiting = ({ steps, seed }: Scene) => steps.at(-1)?.by === "reader" && seed === null;
 
 /** A branch that has its first `step` events in common with some run. */
 interface Match {

@@ -16,7 +16,7 @@ import type { EventRequest, Scene } from "../scene/types.ts";
 import { createStore } from "../shared/store.ts";
 import type { Request } from "../ui/services.ts";
 import { type Display, isDiagram } from "../views/view.ts";
-import { findBranch, matchesMove } from "./branches.ts";
+import { findBranch, isWaiting, matchesMove } from "./branches.ts";
 
 export interface Entry {
   id: string;
@@ -108,16 +108,21 @@ export class Session {
     return k;
   }
 
-  /** Make a move after step k, on a new branch if none has it. Return the step of the move. */
-  async apply(move: EventRequest, k: number, fetchScene: FetchScene) {
+  /**
+   * Make a move after step k, on a new branch if none has it. Return the step of the move. With
+   * `playsOn`, the rest of the run is simulated, so a branch that waits for the reader won't do.
+   */
+  async apply(move: EventRequest, k: number, fetchScene: FetchScene, playsOn = false) {
     const { run, steps } = this.run.value;
+    const isUsable = (scene: Scene) => !(playsOn && isWaiting(scene));
     // `steps[k]` is the next step. If it is this move, there is no need to fork.
-    if (matchesMove(steps[k], move)) return k + 1;
-    const existing = findBranch(this.branches.value, this.location.value.branch, move, k);
+    if (matchesMove(steps[k], move) && isUsable(this.#scene.value)) return k + 1;
+    const existing = findBranch(this.branches.value, this.location.value.branch, move, k, isUsable);
     if (existing >= 0) {
       this.switchBranch(existing, k);
     } else {
-      const scene = await fetchScene({ type: "extend", run, at: k, event: move });
+      const request = playsOn ? { type: "continue", seed: 1 } : { type: "extend" };
+      const scene = await fetchScene({ ...request, run, at: k, event: move });
       this.addBranch(scene, k);
     }
     return this.run.value.fork!.step + 1;

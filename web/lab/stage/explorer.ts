@@ -46,7 +46,10 @@ export class Explorer {
   readonly session = computed(() => this.sessions[this.index.value]);
   readonly run = computed(() => this.session.value.run.value);
   /** The time on screen of each step, and a stop for each key moment, where playback rests. */
-  readonly timing = computed(() => planTiming(this.run.value, chooseMoments(this.run.value)));
+  readonly timing = computed(() => {
+    const run = this.run.value;
+    return planTiming(run, chooseMoments(run, this.session.value.isRecorded));
+  });
   /** A stop for every step, by step number. The arrow buttons move from one to the next. */
   readonly steps = computed(() => listStepStops(this.timing.value));
   readonly player = new Player(() => everyStep(this.run.value, this.steps.value));
@@ -219,7 +222,8 @@ export class Explorer {
       this.player.seek(Math.min(k, match.step));
       if (match.isIdentical) return;
     }
-    const scene = await fetch({ type: "open", run: inheritChoices(session.entry.seeds, run) });
+    const linked = inheritChoices(session.entry.seeds, run);
+    const scene = await fetch({ type: "open", run: linked, fork: match?.step ?? 0 });
     if (match) session.addBranch(scene, match.step);
     else session.addSeed(scene);
     this.player.seek(k);

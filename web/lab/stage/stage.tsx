@@ -54,7 +54,7 @@ function describeChangedRun(explorer: Explorer, payload: Payload): ChangedRun | 
     payload: { ...payload, entries: [session.isolateRun()], open: { step: run.stepCount } },
     title,
     about,
-    captions: chooseMoments(run).map(({ text }) => text!),
+    captions: chooseMoments(run, session.isRecorded).map(({ text }) => text!),
     transcript: formatTranscript(title, run),
   };
 }

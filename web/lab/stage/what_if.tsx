@@ -71,7 +71,10 @@ function offerProposal(run: Run, k: number) {
   const nodes = run.names.map((_, node) => node);
   const allowed = nodes.filter((node) => canPropose(run, node));
   if (allowed.every((node) => run.states[k][node].state === "crashed")) return "";
-  return `To propose, click a ${allowed.length < nodes.length ? "client" : "node"} in the picture.`;
+  if (allowed.length === nodes.length) return "To propose, click a node in the picture.";
+  const isForClients = allowed.every((node) => run.clients?.includes(node));
+  const names = allowed.map((node) => run.names[node]).join(" or ");
+  return `To propose, click ${isForClients ? "a client" : names} in the picture.`;
 }
 
 export function WhatIf({ explorer }: ExplorerProps) {

@@ -51,6 +51,8 @@ export interface Services {
   /** Whether figures make an entrance when they come into view. In a notebook, they don't. */
   canAutoplay?: boolean;
   isNotebook?: boolean;
+  /** Whether runs can only be watched, so that no move is offered. */
+  isReadOnly?: boolean;
   /** Missing outside a notebook, and in a front end that gives no access to it, such as VS Code. */
   notebook?: Notebook;
   /** Return a function that opens the editor for one of these classes, if the page has one. */
