@@ -1,6 +1,7 @@
 """A script builds the run that it describes, and rejects or skips the steps that aren't possible."""
 
 from math import inf
+from typing import Union
 
 import pytest
 
@@ -176,3 +177,9 @@ def test_groups_channels_and_kinds_can_be_written_in_other_ways():
     expected = ping(1).deliver(A, B, Ping).run
     assert ping(1).deliver_all([A, B]).run == ping(1).deliver_all(iter([A, B])).run == expected
     assert ping(1).deliver(A, B, Ping | Pong).run == ping(1).deliver(A, B, (Ping, Pong)).run == expected
+
+
+@pytest.mark.parametrize("kind", [Pong | Ping, Union[Pong, Ping], (Pong, Union[Pong, Ping])])  # noqa: UP007
+def test_kind_of_message_can_be_any_union(kind):
+    run = Script(System(Echo, 2, {A: 1})).propose(A, 1).deliver(A, B, kind).run
+    assert run.events[-1].envelope.message == Ping(1)
