@@ -32,6 +32,11 @@ def test_deepest_command_survives_restarts(protocol):
         assert cluster.state(3)["answers"][-1] == (2, Get("a"), value)
 
 
+def test_ask_refuses_an_empty_batch():
+    with Cluster([Raft, Client]) as cluster, pytest.raises(ProtocolError, match=r"at least one command, got \(\)"):
+        cluster.ask(1, ())
+
+
 def test_each_way_to_propose_refuses_large_values():
     deepest = nest(25)
     with Cluster(Paxos, 1) as cluster:
