@@ -3,7 +3,7 @@
 A saved run has only bare names, such as ``"Paxos"``, and loading one never imports anything. So a name is looked up
 among the classes that exist already, of which several may share it: the library's Paxos, a chapter's and a reader's.
 
-- A protocol is the one that the caller passed, or else a registered one, or else the one that was defined last.
+- A protocol is the one that the caller passed, or else a registered one, or else the user's, or else ours.
 - A message is preferably one that the protocols' modules define or import.
 - Any other class must be one that the protocols use, or that is in their modules.
 """
@@ -11,7 +11,7 @@ among the classes that exist already, of which several may share it: the library
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import is_dataclass
 from enum import Enum
 from types import SimpleNamespace
@@ -30,6 +30,7 @@ Protocols = type[Node] | Sequence[type[Node]]  # classes that take precedence in
 Class = TypeVar("Class", bound=type)
 
 PROTOCOL_REQUIREMENT = "protocol must be a Node subclass or a list of them"
+OWN_PACKAGES = ("consensus_lab.", "consensus_book.")
 _registered: list[type[Node]] = []
 
 
@@ -138,7 +139,11 @@ def _list_neighbors(classes: Iterable[type]) -> list[type]:
 
 
 def _find_subclasses(cls: Class) -> list[Class]:
-    subclasses: list[Class] = []
+    """List the descendants of a class. Those of our own packages come first, however late they were imported."""
+    return sorted(_iter_subclasses(cls), key=lambda sub: not sub.__module__.startswith(OWN_PACKAGES))
+
+
+def _iter_subclasses(cls: Class) -> Iterator[Class]:
     for sub in cls.__subclasses__():
-        subclasses += [sub, *_find_subclasses(sub)]
-    return subclasses
+        yield sub
+        yield from _iter_subclasses(sub)
