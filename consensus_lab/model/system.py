@@ -48,6 +48,7 @@ from consensus_lab.model.values.snapshots import freeze
 from consensus_lab.model.values.text import show
 
 MAX_MEMOIZED = 20_000  # sites and handler results; beyond this, a system starts afresh
+MAX_LISTED_CHOICES = 8  # in an error message
 NOT_STARTED = (
     "has not started, because its start handler calls choose; deliver its StartSignal first, as "
     "Script.deliver(node, node) does"
@@ -188,7 +189,7 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
         # `reaction.event` has the choices that were really made. They differ from the requested ones if the handler
         # didn't offer those, in which case `pick_values` took the first option, or if it made more or fewer choices.
         if reaction.event != event:
-            valid = ", ".join(repr(get_choices(variant)) for variant in self.expand_choices(config, event))
+            valid = _describe_choices(vector, event)
             self._reject(event, f"the handler cannot choose {choices!r}; pass choices=... with one of {valid}")
         return reaction, after
 
@@ -323,6 +324,14 @@ def get_sort_key(event: Event) -> tuple[int, tuple[Any, ...]]:
     if isinstance(event, (Deliver, Drop)):
         return rank, event.envelope.sort_key
     return rank, ()
+
+
+def _describe_choices(vector: Vector, event: Event) -> str:
+    """List the first few sequences of choices that an event's handler can make. Each coin doubles their number."""
+    site = vector[event.node]
+    reactions = site.space.memo.list_first_reactions(site.local, without_choices(event), MAX_LISTED_CHOICES + 1)
+    text = ", ".join(repr(get_choices(reaction.event)) for reaction in reactions[:MAX_LISTED_CHOICES])
+    return f"{text}, ..." if len(reactions) > MAX_LISTED_CHOICES else text
 
 
 def _explain_undeliverable(config: Configuration, envelope: Envelope) -> str | None:

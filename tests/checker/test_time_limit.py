@@ -6,7 +6,7 @@ from itertools import count
 
 import pytest
 
-from consensus_lab import ProtocolError, System, explore, fuzz, verdict
+from consensus_lab import Node, ProtocolError, System, always, explore, fuzz, verdict
 from consensus_lab.checker.fuzzing import workers
 from consensus_lab.model.engine.handlers import Handlers
 from consensus_lab.model.engine.memo import MemoizedHandlers
@@ -50,6 +50,21 @@ def test_explore_stops_among_successors_that_call_no_handler(monkeypatch):
     system = build_vote(network="fifo")
     set_clock(monkeypatch)
     assert 1 < len(explore(system, seconds=1.5 * N)) < N
+
+
+def test_explore_stops_among_the_outcomes_of_one_event(calls):
+    class Flips(Node):
+        decides = False
+
+        def propose(self, value):
+            for _ in range(12):
+                self.choose([False, True])
+
+        def receive(self, sender, message):
+            pass
+
+    graph = explore(System(Flips, 1, {0: "x"}), seconds=SECONDS, properties=[always(lambda c: True)])
+    assert len(calls) <= 1.25 * SECONDS + 2 and graph.results.status == "inconclusive"
 
 
 def test_verdict_starts_no_search_after_its_limit(calls):

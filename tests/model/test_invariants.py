@@ -165,3 +165,9 @@ def test_crowded_message_read_is_detected_after_resume():
     graph = explore(VOTE, properties=[late], max_states=30)
     assert late.name not in graph.violations
     assert len(graph.resume().violations[late.name]) == len(find_counterexample(VOTE, late))
+
+
+@pytest.mark.parametrize("join", [lambda p, q: p and q, lambda p, q: p or q, lambda p, q: not p])
+def test_property_is_not_a_truth_value(join):
+    with pytest.raises(ProtocolError, match="'decides' is neither true nor false.* comma"):
+        join(never(lambda c: c.decisions, name="decides"), never(lambda c: c.crashed))

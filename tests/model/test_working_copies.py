@@ -129,3 +129,23 @@ def test_untouched_entries_are_copied_once(monkeypatch):
     )
     assert play(make_accounts, *[len] * 20).last[0].steps == 42
     assert len(copied) == LENGTH
+
+
+class Job:
+    pass
+
+
+@pytest.mark.parametrize(("create", "locate"), [(Job, object.__hash__), (lambda: Account(1.5), id)])
+def test_repeated_call_gets_entries_at_other_addresses(create, locate):
+    class Worker(Node):
+        def __init__(self):
+            self.jobs = [create() for _ in range(LENGTH)]
+
+        def propose(self, value):
+            self.decide(locate(self.jobs[0]))  # which is what the order of set(self.jobs) depends on
+
+        def receive(self, sender, message):
+            pass
+
+    with pytest.raises(ProtocolError, match="when called twice in the same state"):
+        Run(System(Worker, 1)).then(Propose(0, "go"))

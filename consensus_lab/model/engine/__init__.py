@@ -1,7 +1,8 @@
 """Take one step: `handlers` calls a protocol's code, `memo` remembers the result, and `transitions` applies it.
 
-`purity` checks that the code is deterministic, with help from `shared_state`. `standalone` runs one node without the
-others, for a real process. From the smallest to the largest:
+`purity` checks that the code is deterministic, with help from `shared_state`. `ties` makes a tie in a set go the same
+way in every process. `standalone` runs one node without the others, for a real process. From the smallest to the
+largest:
 
 - A *local state* (``local``) is the state of one node, and a *reaction* is what it does in one step; see `states`.
 - A *site* is a local state together with the messages in flight to that node, its ``inbox``.

@@ -65,17 +65,24 @@ class Handlers:
     halts_on_bugs : bool
         Whether an exception in a handler halts its node, even if the system doesn't have `halt_on_error`. Breaking a
         rule of the model then still raises.
+    varies_sets : bool
+        Whether nodes with odd IDs break a tie in a set the other way; see `consensus_lab.model.engine.ties`.
     """
 
-    def __init__(self, system: Parameters, sorts_dicts: bool = False, halts_on_bugs: bool = False) -> None:
+    def __init__(
+        self, system: Parameters, sorts_dicts: bool = False, halts_on_bugs: bool = False, varies_sets: bool = True
+    ) -> None:
         self.system = system
         self.sorts_dicts = sorts_dicts
         self._halts_on_bugs = halts_on_bugs or system.halt_on_error
+        self._reversing_nodes = system.nodes[1::2] if varies_sets else ()
         self._blanks: dict[int, LocalState] = {}
+        self._tied_blanks: set[int] = set()  # the nodes whose ``__init__`` broke a tie
         self.copies: dict[int, WorkingCopies] = {}  # those of each node's last step
         self.proposed = set(map(freeze, system.proposals.values()))  # and any others that a node has handled
         self.guard = Guard(system.classes)  # the context in which handlers are called; it checks that they are pure
         self.require_same_classes(freeze(system.proposals))
+        self.guard.reject_type_tests(system.classes)
 
     def require_same_classes(self, snapshot: Snapshot) -> None:
         """Raise ProtocolError if the code and the values in `snapshot` use different versions of a class."""
@@ -100,8 +107,10 @@ class Handlers:
         effects = Effects(self.system.nodes, before.decisions, before.timers, pick)
         output = CapturedOutput()
         step = _Step(self, local, effects, invoke)
+        trial = trial or Trial()
+        trial.reverses_sets = local.node in self._reversing_nodes
         try:
-            with output, trial or Trial(), self.guard:
+            with output, trial, self.guard:
                 if before.failure:  # a node that has halted runs no code, although a restart still marks it as up
                     after = before._replace(up=True)
                 else:
@@ -130,6 +139,7 @@ class Handlers:
             is_ignored=is_unchanged and not sent and not effects.timer_updates,
             picks=tuple(effects.picks),
             handlers=tuple(step.handlers),
+            has_broken_tie=trial.has_broken_tie or (not before.started and local.node in self._tied_blanks),
         )
 
     def instantiate(self, node_id: int, fields: Mapping[str, Value], effects: Effects) -> Any:
@@ -163,8 +173,12 @@ class Handlers:
 
         def initialize(node: Any) -> NodeSnapshot:
             arguments, keywords = thaw(cls._arguments)
-            with self.guard:
-                node.__init__(*arguments, **keywords)
+            trial = Trial()
+            trial.reverses_sets = node_id in self._reversing_nodes
+            with trial, self.guard:
+                self.guard.call(node.__init__, *arguments, **keywords)
+            if trial.has_broken_tie:
+                self._tied_blanks.add(node_id)
             _require_attributes(node, node_id, self.system)
             return _take_first_snapshot(node)
 
@@ -276,7 +290,7 @@ class _Step:
 
     def _call_once(self, node: Node, handler: str, *arguments: Value) -> None:
         self.handlers.append(handler)
-        result = self._invoke(getattr(node, handler), *arguments)
+        result = self._code.guard.call(self._invoke, getattr(node, handler), *arguments)
         if result is not None:
             _reject_result(handler, result)
 

@@ -47,6 +47,45 @@ def list_globals(code: CodeType) -> tuple[str, ...]:
     return tuple(dict.fromkeys(names))
 
 
+@lru_cache(maxsize=1024)
+def list_keyed_calls(code: CodeType) -> tuple[str, ...]:
+    """Return the globals that a code object or its nested code may call with ``key=``.
+
+    Examples
+    --------
+    >>> list_keyed_calls((lambda votes: max(votes, key=votes.count)).__code__)
+    ('max',)
+    """
+    names: list[str] = []
+    for nested in walk_code(code):
+        # The keywords of a call are a tuple among the constants, or each is a constant if the call has a ``*``.
+        if any("key" in item if type(item) is tuple else item == "key" for item in nested.co_consts):
+            names += list_globals(nested)
+    return tuple(names)
+
+
+@lru_cache(maxsize=1024)
+def list_identity_tests(code: CodeType) -> tuple[str, ...]:
+    """Return the globals that a code object or its nested code has right next to an ``is``.
+
+    Examples
+    --------
+    >>> list_identity_tests((lambda pick: pick is max or min is not pick or sorted(pick) is None).__code__)
+    ('max', 'min')
+    """
+    names: list[str] = []
+    for nested in walk_code(code):
+        operands: list[str] = []  # the globals that have been loaded since the last instruction of another kind
+        for instruction in dis.get_instructions(nested):
+            if instruction.opname == "IS_OP":
+                names += operands
+            if instruction.opname == "LOAD_GLOBAL" and not (instruction.arg or 0) & 1:  # that bit precedes a call
+                operands.append(instruction.argval)
+            elif not instruction.opname.startswith(("LOAD_", "EXTENDED_ARG")):
+                operands = []
+    return tuple(names)
+
+
 def is_written_by_dataclass(code: CodeType) -> bool:
     """Return whether code is that of a method that ``@dataclass`` generated, such as ``__eq__``."""
     return code.co_qualname.startswith("__create_fn__")

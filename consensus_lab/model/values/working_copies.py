@@ -80,6 +80,12 @@ class WorkingCopies:
         freezer.intact = self._intact
         return freezer
 
+    def forget_plain_objects(self) -> None:
+        """Have the next step copy again each entry that holds an object that hashes by its address."""
+        for key, copy in list(self._intact.items()):
+            if any(type(part).__hash__ is object.__hash__ for part in copy.objects):
+                del self._intact[key]
+
     def _give(self, snapshot: Snapshot) -> Value:
         if type(snapshot) is not Frozen or (snapshot.cls is object and type(snapshot.option) is not Frozen):
             return thaw(snapshot)  # It has no parts to copy or to freeze.
