@@ -106,3 +106,28 @@ def track_timers(
     for step, (reaction, time) in enumerate(zip(reactions, times), 1):
         apply(reaction, step, time)
     return tuple(records)
+
+
+def skip_messages(messages: Iterable[MessageRecord], k: int) -> tuple[MessageRecord, ...]:
+    """Return the messages that are sent, delivered or dropped after step `k`, with every step up to `k` as step 0."""
+    kept: list[MessageRecord] = []
+    for message in messages:
+        sent = max(0, message.sent - k)
+        if message.end is None:
+            if message.sent > k:
+                kept.append(message._replace(sent=sent))
+        elif message.end > k:
+            kept.append(message._replace(sent=sent, end=message.end - k))
+    return tuple(kept)
+
+
+def skip_timers(timers: Iterable[TimerRecord], k: int) -> tuple[TimerRecord, ...]:
+    """Return the timers that haven't ended by step `k`, with every step up to `k` as step 0."""
+    kept: list[TimerRecord] = []
+    for timer in timers:
+        set_at = max(0, timer.set_at - k)
+        if timer.ended_at is None:
+            kept.append(timer._replace(set_at=set_at))
+        elif timer.ended_at > k:
+            kept.append(timer._replace(set_at=set_at, ended_at=timer.ended_at - k))
+    return tuple(kept)

@@ -441,6 +441,26 @@ def test_run_that_is_cut_off_before_help_is_not_stuck(system, faults, later, cut
         assert str(copy).splitlines()[-1].startswith("The run is cut off here, before a ")
 
 
+@pytest.mark.parametrize(("system", "faults", "cutoff"), [
+    (VOTE, [*CRASHES, (20, Restart(1)), (20, Restart(2))], ("restart",)),
+    (VOTE, [*CRASHES, (20, Propose(0, "blue")), (0, Propose(0, "red"))], ("proposal",)),
+    (System(Waits, 1, {0: "wait"}), [(0, Propose(0, "wait")), (20, Propose(0, "go"))], ("proposal",)),
+    (System(Waits, 2, {0: "wait"}), [Partition(0, 20, [{0}, {1}])], ("partition's end",)),
+])  # fmt: skip
+@pytest.mark.parametrize("until", [15, 30])
+def test_run_that_is_rewound_to_before_help_is_not_stuck(system, faults, cutoff, until):
+    run = simulate(system, faults=faults, until=until)
+    k = sum(time <= 10 for time in run.times)
+    assert Run(system, run.events[:k]).check(ENDS).keys() == {"Termination", "Ends"}
+    for copy in run, Run.from_json(run.to_json(), system.classes), run.rewind(min(k + 1, len(run))):
+        assert copy.rewind(k).cutoff == cutoff and not copy.rewind(k).check(ENDS)
+
+
+def test_run_that_is_rewound_to_before_a_crash_is_still_stuck():
+    run = simulate(System(MajorityVote, 2, {0: "red", 1: "blue"}), faults=[(20, Crash(0))])
+    assert "Termination" in run.rewind(len(run) - 1).violations and not run.rewind(0).cutoff
+
+
 def test_run_that_nothing_scheduled_can_unblock_is_stuck():
     split = System(MajorityVote, 2, {0: "red", 1: "blue"})
     lossy = VOTE.replace(network="lossy")
