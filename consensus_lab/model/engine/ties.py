@@ -55,7 +55,11 @@ class _StandIn:
     def _call_in_both_orders(self, values: Iterable[Value], key: Callable[[Value], Any], **keywords: Any) -> Any:
         items = sort_canonically(values)
         keys = {id(item): key(item) for item in items}  # As usual, `key` is called once for each item.
-        call = partial(self._original, key=lambda item: keys[id(item)], **keywords)
+
+        def get_key(item: Value) -> Any:
+            return keys[id(item)]
+
+        call = partial(self._original, key=get_key, **keywords)
         forward = call(items)
         trial = get_trial()
         if trial is None:
