@@ -58,10 +58,10 @@ class Result:
         if violation is None:
             reason = f"a counterexample failed to replay; a property must depend only on its argument. {REPLAY_HINT}"
             return cls(prop.name, "inconclusive", run.system, reason)
-        reason = violation.reason
         if not run.events and not all(local.snapshot.started for local in run.last.local_states):
-            reason += " before every node has started (if start calls choose, it is a step of its own)"
-        return cls(prop.name, "violated", run.system, reason, replay)
+            when = "before every node has started (if start calls choose, it is a step of its own)"
+            violation = replace(violation, reason=f"{violation.reason} {when}")
+        return cls(prop.name, "violated", run.system, replay.explain(violation), replay)
 
     @classmethod
     def from_witness(cls, prop: Property, run: Run) -> Result:

@@ -100,9 +100,10 @@ def test_simulation_and_fuzz_mention_the_tie():
 
 def test_violation_mentions_only_a_tie_that_came_before_it():
     untied = simulate(count_with(lambda votes: max(set(votes), key=len) + "!"))
-    assert "tie" not in untied.violations["Validity"].reason
+    assert "Validity" in untied.violations and "tie" not in str(untied)
     early = always(lambda c: not c.proposed, name="Early")
-    assert "tie" not in simulate(count_with(most_common)).check([early])["Early"].reason
+    tied = simulate(count_with(most_common))
+    assert "tie" not in tied.explain(tied.check([early])["Early"])
 
 
 def test_tie_in_init_is_broken_too():

@@ -13,7 +13,7 @@ from typing import Any
 
 from consensus_lab import Message, Node, ProtocolError
 from consensus_lab.model.node import handles_proposals
-from consensus_lab.model.values.ordering import canonical_key
+from consensus_lab.model.values.ordering import sort_canonically
 from consensus_lab.protocols.raft import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 
 DECLARATIONS = {
@@ -87,7 +87,7 @@ def with_contract(protocol: Any, draw: Draw) -> type[Node]:
             if isinstance(options, range) and options.step > 0:  # It is sorted, and with backoff too long to list.
                 return super().choose(draw(self.id, options))
             items = frozenset(options) if isinstance(options, (set, frozenset)) else options
-            return super().choose(draw(self.id, sorted(items, key=canonical_key)))
+            return super().choose(draw(self.id, sort_canonically(items)))
 
     WithContract.__name__ = WithContract.__qualname__ = protocol.__name__
     return WithContract

@@ -31,7 +31,7 @@ def stop_at_failure(run: Run, loop_error: ProtocolError | None) -> tuple[Run, St
     error = find_error(run) if name == Assertion.name else None
     if error:
         return run, describe_error(error)
-    return run, {"text": f"{humanize_class_name(name)} is violated: {violation.reason}.", "line": None}
+    return run, {"text": f"{humanize_class_name(name)} is violated: {run.explain(violation)}.", "line": None}
 
 
 def describe_error(error: ProtocolError) -> Stop:
