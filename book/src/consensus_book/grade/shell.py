@@ -36,7 +36,8 @@ class LoopGuards(ast.NodeTransformer):
 class GradingShell(InteractiveShell):
     """A shell that runs Python and nothing else."""
 
-    own_magics: dict[str, set[str]]  # the names of IPython's, by kind, as opposed to those that a cell defines
+    # The names of IPython's, by kind, as opposed to those that a cell defines. Starting the shell may run one of them.
+    own_magics: dict[str, set[str]] = {"line": set(), "cell": set()}
     line_offset = 0  # the number of lines above the next cell, in a script
 
     def transform_cell(self, raw_cell: str) -> Any:
