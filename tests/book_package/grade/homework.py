@@ -67,15 +67,23 @@ def write_rows(path, rows, encoding="utf-8-sig", delimiter=","):
         csv.writer(file, delimiter=delimiter).writerows(rows)
 
 
+def read_records(path):
+    headings, *rows = read_rows(path)
+    return [dict(zip(headings, row)) for row in rows]
+
+
+def write_records(path, records):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    write_rows(path, [list(records[0]), *(record.values() for record in records)])
+
+
 def read_grades(output):
-    headings, *rows = read_rows(output / "grades.csv")
-    grades = {row[0]: dict(zip(headings, row)) for row in rows}
-    assert len(grades) == len(rows), "each row has a name of its own"
-    return grades
+    """Return each file's latest row."""
+    return {row["file"]: row for row in read_records(output / "grades.csv")}
 
 
 def grade_source(folder, source, *options, exercise=EXERCISE):
-    """Grade into the folder ``out``, and return all of its rows."""
+    """Grade into the folder ``out``, and return each file's latest row."""
     process = run_command(folder, exercise, source, "--output", "out", *options)
     assert "Traceback" not in process.stderr and process.returncode in (0, 1), process.stderr
     return read_grades(folder / "out")
@@ -86,5 +94,6 @@ def list_verdicts(rows):
 
 
 def read_gradebook(folder):
-    _, *rows = read_rows(folder / "gradebook.csv")
-    return {student: cells for student, *cells in rows}
+    """Return each student's cells, without the key."""
+    rows = read_records(folder / "gradebook.csv")
+    return {row["student"]: [row[key] for key in row if key not in ("student", "gradebook_row")] for row in rows}

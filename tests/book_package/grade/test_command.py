@@ -1,14 +1,11 @@
 """The command that grades a folder of submissions."""
 
 import re
-import signal
 import subprocess
 import sys
-import time
 from zipfile import ZipFile
 
 import nbformat
-import psutil
 import pytest
 from nbclient import NotebookClient
 
@@ -74,8 +71,10 @@ def test_each_file_gets_the_editors_verdict_and_affects_no_other(tmp_path):
     }
     for name, (code, _) in ANSWERS.items():
         assert rows[name]["headline"] == check_code(code, EXERCISE)["headline"]
-    pages = {path.relative_to(output).as_posix() for path in output.rglob("*.html")}
-    assert pages == {row["page"] for row in rows.values() if row["verdict"] not in ("passed", "not graded")}
+    pages = {(output / row["page"]).resolve() for row in rows.values() if row["page"]}
+    assert pages == set(tmp_path.rglob("*.html"))
+    for row in rows.values():
+        assert bool(row["page"]) == (row["is_attempt"] == "yes" and row["verdict"] != "passed")
     assert rows["eve.py.txt"]["page"] == ""
     assert "5 of 14 passed" in process.stdout
     for text in "no sandbox", "Graded 14 of 14":
@@ -127,18 +126,16 @@ def test_everything_in_a_zip_file_has_a_row(tmp_path):
     expected = {name.strip("./"): (verdict, class_name) for name, (_, verdict, class_name) in files.items()}
     expected["jo"] = "not graded", ""
     assert {name: (row["verdict"], row["class_name"]) for name, row in rows.items()} == expected
-    assert rows["ada.py"]["page"] != rows["ada.ipynb"]["page"]
     assert all(folder / "out" in path.parents for path in tmp_path.rglob("*.*") if path.name != "export.zip")
 
 
-@pytest.mark.ci
-def test_grading_again_updates_the_results_and_does_not_grade_them(tmp_path):
-    (tmp_path / "bob").mkdir()
-    for code, has_page in (WRONG, True), (RIGHT, False):
-        write_file(tmp_path / "ada.py", code.encode())
-        run_command(tmp_path, EXERCISE, ".")
-        assert list(read_grades(tmp_path / "grades" / EXERCISE)) == ["ada.py", "bob"]
-        assert (tmp_path / "grades" / EXERCISE / "ada.html").exists() == has_page
+@pytest.mark.parametrize("output", ["grades", "."])
+def test_results_are_never_graded(tmp_path, course, output):
+    course.write("in", {"ada.py": "violated"})
+    for _ in range(2):
+        course.gradebook = tmp_path / "in" / output / "gradebook.csv"
+        assert course.grade("in", "--output", f"in/{output}") == {"ada": "failed"}
+    assert list(read_grades(course.gradebook.parent)) == ["ada.py"]
 
 
 @pytest.mark.ci
@@ -149,50 +146,40 @@ def test_exit_status_is_1_if_a_single_file_does_not_pass(tmp_path, name, code):
 
 
 @pytest.mark.ci
-def test_sigterm_stops_the_workers_and_keeps_the_finished_rows(tmp_path):
-    write_file(tmp_path / "in" / "abe.py", WRONG)
-    for name in "ada", "bob", "cy":
-        write_file(tmp_path / "in" / f"{name}.py", f"open({str(tmp_path / name)!r}, 'w')\nsum(iter(int, 1))")
-    command = [sys.executable, "-m", "consensus_book.grade", EXERCISE, "in", "--jobs=2", "--timeout=9000"]
-    with subprocess.Popen(command, cwd=tmp_path, stderr=subprocess.DEVNULL) as process:
-        while not (tmp_path / "bob").exists():  # It starts once the first file has its grade.
-            time.sleep(0.05)
-        workers = psutil.Process(process.pid).children()
-        process.send_signal(signal.SIGTERM)
-    assert process.returncode != 0
-    assert len(workers) == 2 and not any(worker.is_running() for worker in workers)
-    output = tmp_path / "grades" / EXERCISE
-    assert list_verdicts(read_grades(output)) == {"abe.py": "failed"}
-    assert (output / "abe.html").exists()
-
-
-@pytest.mark.ci
 def test_teachers_guide_works_from_handout_to_grades(tmp_path):
     cells = [cell.source for cell in nbformat.read(BOOK / "how_to" / "teach_a_class.ipynb", as_version=4).cells]
     starter, solutions = (next(cell for cell in cells if f"class {name}(" in cell) for name in ("Kitchen", "Careful"))
-    homework, handout, secret = re.findall(r"```python\n(.*?)```", cells[-1], re.DOTALL)
+    homework, recipe, secret = re.findall(r"```python\n(.*?)```", cells[-1], re.DOTALL)
     [arguments] = re.findall(r"^python -m consensus_book.grade (my_exercises.*)", "".join(cells), re.MULTILINE)
     for name, code in {"kitchen.py": starter, "homework.py": homework, "my_exercises.py": secret}.items():
         write_file(tmp_path / name, code.encode())
 
     answer = f"{starter}\n{solutions.partition('for solution')[0]}"
+    tried = write_notebook("Exercise(last_slice)", stored=store_answers(last_slice=answer))
+    write_file(tmp_path / "homework.ipynb", tried)
+    subprocess.run([sys.executable, "-c", recipe], cwd=tmp_path, check=True)
+    handout = {path.name: path.read_text(encoding="utf-8") for path in (tmp_path / "handout").iterdir()}
+    assert handout.keys() == {"homework.ipynb", "homework.py", "kitchen.py"}
+    assert "Careful" not in str(handout) and "restarts=1" not in str(handout)
+
+    notebook = nbformat.reads(handout["homework.ipynb"], as_version=4)
+    nbformat.validate(notebook)
+    notebook.metadata["consensus_lab"] = store_answers(last_slice=answer)
+    write_file(tmp_path / "submissions" / "stored.ipynb", nbformat.writes(notebook))
     write_file(tmp_path / "submissions" / "careful.py", answer.encode())
-    notebook = build_notebook(handout, answer + write_check("Forgetful", "last_slice"))
-    NotebookClient(notebook, resources={"metadata": {"path": tmp_path}}).execute()
-    assert "Careful" not in str(notebook.cells[0].outputs)
-    assert notebook.cells[1].outputs[0].data["text/plain"].startswith("Passed")
+    notebook.cells += build_notebook(answer + write_check("Forgetful", "last_slice")).cells
+    NotebookClient(notebook, resources={"metadata": {"path": tmp_path / "handout"}}).execute()
+    *editors, check = [output.data["text/plain"] for cell in notebook.cells for output in cell.outputs]
+    assert editors == ["Exercise('Off by one')", "Exercise('The last slice')"] and check.startswith("Passed")
     nbformat.write(notebook, tmp_path / "submissions" / "forgetful.ipynb")
-    write_file(
-        tmp_path / "submissions" / "stored.ipynb", write_notebook(handout, stored=store_answers(last_slice=answer))
-    )
 
     assert run_command(tmp_path, *arguments.split()).returncode == 0
-    rows = read_grades(tmp_path / "grades" / "last_slice").values()
-    assert [(row["class_name"], row["verdict"]) for row in rows] == [
-        ("Careful", "passed"),
-        ("Forgetful", "failed"),
-        ("Careful", "passed"),
-    ]
+    rows = read_grades(tmp_path / "grades" / "last_slice")
+    assert {name: (row["class_name"], row["verdict"]) for name, row in rows.items()} == {
+        "careful.py": ("Careful", "passed"),
+        "forgetful.ipynb": ("Forgetful", "failed"),
+        "stored.ipynb": ("Careful", "passed"),
+    }
 
     for typo in "nod.eats", "node.eets":
         write_file(tmp_path / "homework.py", homework.replace("node: node.eats", f"node: {typo}").encode())
@@ -214,6 +201,7 @@ def test_teachers_guide_works_from_handout_to_grades(tmp_path):
         (["write_raft,raft,hand_over", "."], "got 'raft'"),
         (["write_raft", "nowhere"], "existing folder"),
         (["write_raft", "."], "has none"),
+        (["write_raft", ".", "--student", ""], "must be a name"),
         (["mine.py:cake", "."], "with an existing file"),
         ([f"{BOOK.parent / 'README.md'}:cake", "."], "must run without an error"),
         ([f"{exercises.__file__}:cake", "."], "choose from hand_over, single_coordinator"),

@@ -13,7 +13,6 @@ from consensus_book.grade.answers import find_named_exercises
 from consensus_book.grade.files import EMPTY_FOLDER, Entry, list_files
 from consensus_book.grade.pages import save_page
 from consensus_book.grade.results import UsageError
-from consensus_book.grade.submissions import find_submissions
 from tests.book_package.grade.homework import build_zip, write_file, write_files
 from tests.book_package.grading.answers import check_code, read_solution
 
@@ -21,11 +20,6 @@ from tests.book_package.grading.answers import check_code, read_solution
 def list_names(path):
     with ExitStack() as cleanup:
         return [entry.name.as_posix() for entry in list_files(path, [], cleanup)]
-
-
-def list_students(path):
-    with ExitStack() as cleanup:
-        return {each.origin.student for each in find_submissions(path, [], CATALOG, [], cleanup)}
 
 
 def test_virtual_environments_are_skipped_and_work_beside_them_is_not(tmp_path):
@@ -44,11 +38,6 @@ def test_zip_files_are_opened_one_level_deep(tmp_path):
     assert list_names(tmp_path / "in") == list_names(tmp_path / "in.zip") == ["ada.zip/a.py", "ada.zip/deeper.zip"]
 
 
-def test_members_with_one_path_each_have_a_name(tmp_path):
-    write_file(tmp_path / "in.zip", build_zip({"a.py": "", "./a.py": ""}))
-    assert list_names(tmp_path / "in.zip") == ["a.py", "a (2).py"]
-
-
 def test_total_size_includes_inner_zip_files(tmp_path, monkeypatch):
     monkeypatch.setattr(files, "MAX_TOTAL_SIZE", 2_000)
     write_file(tmp_path / "in.zip", build_zip({"a.py": "x" * 900, "ada.zip": build_zip({"a.py": "x" * 900})}))
@@ -56,15 +45,6 @@ def test_total_size_includes_inner_zip_files(tmp_path, monkeypatch):
     write_file(tmp_path / "in" / "ada.zip", build_zip({"a.py": "x" * 100_000}, ZIP_DEFLATED))
     with pytest.raises(UsageError, match="must unpack to at most"):
         list_names(tmp_path / "in")
-
-
-def test_wrapping_folder_is_skipped_only_in_a_zip_file(tmp_path):
-    everything = {"export/ada/a.py": "", "export/bob.py": ""}
-    write_files(tmp_path / "in", everything)
-    write_files(tmp_path, {"in.zip": build_zip(everything), "cy.zip": build_zip({"off_by_one.py": ""})})
-    assert list_students(tmp_path / "in") == {"export/"}
-    assert list_students(tmp_path / "in.zip") == {"ada/", "bob.py"}
-    assert list_students(tmp_path / "cy.zip") == {"cy.zip/"}
 
 
 @pytest.mark.parametrize(

@@ -43,19 +43,18 @@ def test_each_student_has_a_row_and_each_exercise_a_column(tmp_path):
     }
     write_file(tmp_path / "class.zip", build_zip({f"export/{name}": data for name, data in files.items()}))
     process = run_command(tmp_path, BOTH, "class.zip")
-    assert process.returncode == 0 and "attempts disagree" in process.stdout
+    assert process.returncode == 0 and "both a pass and a failure" in process.stdout
     expected = {
         "007": ["passed", "passed", "2"],
         "bob": ["passed", "missing", "1"],
-        "cy": ["attempts disagree: failed, passed", "missing", "0"],
-        "dee.ipynb": ["missing", "missing", "0"],
-        "'=eve.pdf": ["missing", "missing", "0"],
+        "cy": ["passed", "missing", "1"],
+        "dee": ["missing", "missing", "0"],
     }
     assert read_gradebook(tmp_path / "grades") == expected
 
     # Late work for one exercise updates the gradebook, however the folder is named, and keeps the teacher's column.
     headings, *rows = read_rows(tmp_path / "grades" / "gradebook.csv")
-    assert headings == ["student", EXERCISE, OTHER, "passed"]
+    assert headings == ["student", EXERCISE, OTHER, "passed", "gradebook_row"]
     write_rows(tmp_path / "grades" / "gradebook.csv", [[*headings, "marks"], *[[*row, "5"] for row in rows]])
     expected = {student: [*cells, "5"] for student, cells in expected.items()}
     for student, options in ("fay", []), ("gus", ["--output", "grades"]), ("hal", ["--output", f"grades/{OTHER}"]):
@@ -118,4 +117,4 @@ def test_guides_class_of_three_gives_the_guides_gradebook(tmp_path):
     write_files(tmp_path / folder, files)
     assert run_command(tmp_path, exercises, folder).returncode == 0
     for row in read_rows(tmp_path / "grades" / "gradebook.csv"):
-        assert f"| {' | '.join(row)} |" in guide
+        assert f"| {' | '.join(row[:-1])} |" in guide

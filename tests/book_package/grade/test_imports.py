@@ -55,15 +55,28 @@ def test_own_files_come_before_the_handouts(tmp_path):
     assert verdicts == {
         "ada": "failed",
         "bob": "passed",
-        "cy.zip": "passed",
-        "dee.py": "error",
-        "eve.py": "passed",
+        "cy": "passed",
+        "dee": "error",
+        "eve": "passed",
         "fay": "failed",
         "gus": "failed",
     }
     # A file that is graded again by itself has the same files as before.
     for name in "ada/main.py", "dee.py":
         assert grade_source(tmp_path, f"in/{name}", exercise=REFERENCE) == rows
+
+    # The same file with another module is another attempt.
+    write_files(tmp_path / "in", {"ada/solution.py": f"{MISTAKE}\nTRIES = 2"})
+    again = grade_source(tmp_path, "in/ada/main.py", exercise=REFERENCE)
+    assert again["ada/main.py"]["code_digest"] != rows["ada/main.py"]["code_digest"]
+
+
+@pytest.mark.ci
+def test_files_that_a_course_site_has_renamed_import_each_other(tmp_path):
+    files = {"kim_340_2084_main.py": import_from("rules"), "kim_340_2085_rules.py": MISTAKE}
+    write_files(tmp_path, {"canvas.zip": build_zip(files)})
+    rows = grade_source(tmp_path, "canvas.zip").values()
+    assert [(row["verdict"], row["is_attempt"]) for row in rows] == [("failed", "yes"), ("failed", "no")]
 
 
 @pytest.mark.ci

@@ -1,149 +1,150 @@
-"""Whatever the order and the shape of the sources, the gradebook has each student's latest work."""
+"""The list of attempts only grows, and the gradebook depends on nothing but that set and the exercise."""
 
-import shutil
-from contextlib import ExitStack
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
-import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 
-from consensus_book.exercises import CATALOG
-from consensus_book.grade.gradebook import Layout, update_gradebook
-from consensus_book.grade.grades import GradeTable, build_grade
-from consensus_book.grade.marking import Mark
-from consensus_book.grade.references import load_assignment
-from consensus_book.grade.submissions import find_submissions
-from tests.book_package.grade.homework import (
-    build_zip,
-    read_gradebook,
-    read_grades,
-    write_file,
-    write_files,
-    write_rows,
+from tests.book_package.grade.course import EMPTY, ERROR, FAIL, LUCKY, PASS, Course
+from tests.book_package.grade.homework import read_records, write_file, write_records
+
+EARLIER = "passed an earlier version"
+SOURCES = ("class", "late", "export.zip")
+# Two folders make each source clearly a class.
+FOLDERS = {"ada/notes.txt": "", "bob/notes.txt": ""}
+FILES = st.dictionaries(
+    st.sampled_from(["ada/cake.py", "ada/b.py", "ada.py", "bob/cake.py", "007/cake.py"]),
+    st.sampled_from([PASS, FAIL, ERROR, EMPTY, LUCKY]),
+    min_size=1,
 )
-from tests.book_package.grading.answers import EXERCISE
-
-FILE = f"{EXERCISE}.py"
-BOB = f"bob/{FILE}"
-# In place of code, a file has the kind of its result.
-PASS, FAIL, OTHER_FAIL, EMPTY = "passed", "violated", "violated again", "not_graded"
 
 
-def hand_in(folder, source, files):
-    """Write a source and merge its results, without running any code. Return the gradebook's verdicts."""
-    if source.endswith(".zip"):
-        write_file(folder / source, build_zip(files))
-    else:
-        write_files(folder / source, files)
-    output = folder / "out"
-    output.mkdir(exist_ok=True)
-    table = GradeTable(output)
-    with ExitStack() as cleanup:
-        for submission in find_submissions(folder / source, table.list_origins(), CATALOG, [], cleanup):
-            with submission.file.contents() as stream:
-                code = stream.read().decode()
-            result = {"kind": code.split()[0], "headline": "", "why": "", "class_name": "FirstValue"}
-            mark = Mark(load_assignment(EXERCISE), submission, result, code.replace(" ", "-"), code != EMPTY, [])
-            table.merge(build_grade(mark, output), None)
-    table.save()
-    update_gradebook(Layout(output / "gradebook.csv", {EXERCISE: output}))
-    return {student: cells[0] for student, cells in read_gradebook(output).items()}
+@st.composite
+def orders(draw):
+    """Return some sources, and then the same ones in another order and with repeats."""
+    sources = draw(st.lists(st.sampled_from(SOURCES), min_size=1, unique=True))
+    return sources, draw(st.permutations(sources + draw(st.lists(st.sampled_from(sources), max_size=2))))
 
 
-@pytest.mark.parametrize(
-    ("steps", "verdict"),
-    [
-        ([("in", FAIL), ("late", PASS), ("in", FAIL)], "passed"),
-        ([("in", PASS), ("late", FAIL), ("in", PASS)], "failed"),
-        ([("in", FAIL), ("late", PASS), ("in (1)", FAIL), ("in", FAIL)], "passed"),
-        ([("in", FAIL), ("late", FAIL), ("late", PASS), ("in", FAIL)], "passed"),
-        ([("in", FAIL), ("late", PASS), ("in", OTHER_FAIL), ("late", PASS)], "failed"),
-        ([("in", FAIL), ("in", PASS), ("in", FAIL)], "failed"),
-        ([("in", FAIL), ("late", PASS), ("late", FAIL)], "failed"),
-        ([("in", FAIL), ("in", OTHER_FAIL), ("late", PASS), ("in", FAIL)], "failed"),
-        ([("in", PASS), ("late", FAIL), ("later", PASS)], "passed"),
-        ([("in", FAIL), ("late", PASS), ("later", EMPTY), ("in", FAIL)], "passed"),
-        ([("in", FAIL), ("late", FAIL), ("late", PASS), ("later", EMPTY), ("in", FAIL)], "passed"),
-    ],
-)
-def test_old_code_counts_again_only_if_the_student_went_back_to_it(tmp_path, steps, verdict):
-    gradebooks = [hand_in(tmp_path, source, {BOB: code}) for source, code in steps]
-    assert gradebooks[-1] == {"bob": verdict}
+@given(st.tuples(FILES, FILES, FILES), orders(), orders())
+def test_order_and_repetition_of_sources_do_not_matter(contents, before, after):
+    sources = dict(zip(SOURCES, contents))
+    results = []
+    for first, second in zip(before, after):
+        with TemporaryDirectory() as folder:
+            course = Course(Path(folder))
+            for version, order in ("first", first), ("second", second):
+                course.set_version(version)
+                for source in order:
+                    cells = course.hand_in(source, FOLDERS | sources[source])
+            results.append((cells, len(read_records(course.table))))
+    assert results[0] == results[1]
+    right = {
+        name.split("/")[0].removesuffix(".py")
+        for each in second
+        for name, code in sources[each].items()
+        if code == PASS
+    }
+    assert {student for student, cell in cells.items() if cell == "passed"} == right
 
 
-def test_old_code_in_a_table_from_the_first_release_stays_replaced(tmp_path):
-    (tmp_path / "out").mkdir()
-    shutil.copy(Path(__file__).with_name("grades_0.1.0.csv"), tmp_path / "out" / "grades.csv")
-    hand_in(tmp_path, "late", {BOB: PASS})
-    assert hand_in(tmp_path, "in", {BOB: FAIL})["bob"] == "passed"
+def test_any_pass_counts_and_a_failure_beside_it_is_named(course, capsys):
+    course.hand_in("class", {"ada/a.py": PASS, "bob/a.py": FAIL, "cy/a.ipynb": PASS, "dee/a.py": EMPTY})
+    capsys.readouterr()
+    cells = course.hand_in("class", {"ada/a.py": FAIL, "bob/a.py": ERROR, "cy/a.ipynb": EMPTY})
+    assert cells == {"ada": "passed", "bob": "error, failed", "cy": "passed", "dee": "missing"}
+    assert "a failure in cake, and the pass counts:\n  ada\n\n" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize(
-    ("first", "second", "name", "students"),
-    [
-        ("gus.zip", "hal.zip", FILE, ["gus.zip", "hal.zip"]),
-        ("gus.zip", "hal.zip", f"homework/{FILE}", ["gus.zip", "hal.zip"]),
-        ("gus.zip", "hal.zip", f"hw1/{FILE}", ["hw1", "hal.zip/hw1"]),
-        ("gus.zip", "hal.zip", f"hw1/src/{FILE}", ["src", "hal.zip/src"]),
-        ("gus.zip", "hal.zip", "answer.py", ["answer.py", "hal.zip/answer.py"]),
-        ("gus/hw.zip", "hal/hw.zip", FILE, ["hw.zip", "hal/hw.zip"]),
-        ("gus/homework", "hal/homework", FILE, ["homework", "hal/homework"]),
-        ("gus", "hal", FILE, ["gus", "hal"]),
-    ],
-)
-def test_students_whose_work_is_graded_one_by_one_keep_their_rows(tmp_path, first, second, name, students):
-    for verdict, code in ("failed", FAIL), ("passed", PASS):
-        hand_in(tmp_path, first, {name: PASS})
-        assert hand_in(tmp_path, second, {name: code}) == dict(zip(students, ["passed", verdict]))
-        assert [row["gradebook_row"].removesuffix("/") for row in read_grades(tmp_path / "out").values()] == students
+def test_rows_and_pages_only_grow(course):
+    def read_pages():
+        return {path: path.stat().st_mtime_ns for path in course.folder.rglob("*.html")}
+
+    files = {"ada/a.py": FAIL, "bob/a.py": EMPTY}
+    course.hand_in("class", files)
+    table, pages = course.table.read_bytes(), read_pages()
+    course.hand_in("again.zip", {f"jan5/{name}": code for name, code in files.items()})
+    assert course.table.read_bytes() == table
+    course.hand_in("class", {"ada/a.py": PASS})
+    assert course.table.read_bytes().startswith(table) and len(read_records(course.table)) == 3
+    assert read_pages() == pages and len(pages) == 1
 
 
-def test_late_zip_files_with_a_helper_module_lose_no_pass(tmp_path):
-    hand_in(tmp_path, "gus.zip", {f"hw/{FILE}": PASS, "hw/util.py": EMPTY})
-    gradebook = hand_in(tmp_path, "hal.zip", {f"hw/{FILE}": FAIL, "hw/util.py": EMPTY})
-    assert (gradebook[FILE], gradebook[f"hal.zip/{FILE}"]) == ("passed", "failed")
+def test_pass_of_an_earlier_version_does_not_count_until_it_is_graded_again(course, capsys):
+    course.hand_in("class", {"ada/a.py": LUCKY, "bob/a.py": PASS})
+    course.hand_in("late work.zip", {"a.py": LUCKY}, "--student", "lars")
+    course.set_version("first", comment="A comment makes no version.")
+    assert set(course.grade("class").values()) == {"passed"}
+
+    course.set_version("second")
+    capsys.readouterr()
+    assert course.grade("class") == {"ada": "failed", "bob": "passed", "lars": EARLIER}
+    assert course.read_column("passed")["lars"] == "0"
+    assert "grade them again:\n  'late work.zip' --student lars\n\n" in capsys.readouterr().out
+    assert course.grade("late work.zip", "--student", "lars")["lars"] == "failed"
+    assert "again" not in capsys.readouterr().out
+
+    course.set_version("first")
+    assert set(course.grade("class").values()) == {"passed"}
 
 
-def test_late_zip_file_with_a_students_folder_is_that_students(tmp_path):
-    hand_in(tmp_path, "class.zip", {f"hw/ada/{FILE}": PASS, f"hw/{BOB}": FAIL})
-    hand_in(tmp_path, "late.zip", {f"dee/{FILE}": PASS})
-    assert hand_in(tmp_path, "later.zip", {BOB: PASS}) == dict.fromkeys(["ada", "bob", "dee"], "passed")
+def test_module_that_the_exercise_imports_is_part_of_its_version(course):
+    for version in "first", "second":
+        write_file(course.folder / "base.py", (course.folder / "mine.py").read_text().replace("first", version))
+        write_file(course.folder / "secret.py", "from base import cake")
+        course.write(version, {f"{version}/a.py": PASS})
+        cells = course.grade(version, exercises="secret.py:cake")
+    assert cells == {"first": EARLIER, "second": "passed"}
 
 
-@pytest.mark.parametrize("again", ["class.zip", "class (1).zip"])
-@pytest.mark.parametrize("ending", [f"/{FILE}", ".py"])
-def test_wrapping_folder_can_be_renamed(tmp_path, again, ending):
-    hand_in(tmp_path, "class.zip", {f"jan4/ada{ending}": PASS, f"jan4/bob{ending}": FAIL})
-    gradebook = hand_in(tmp_path, again, {f"jan5/ada{ending}": PASS, f"jan5/bob{ending}": PASS})
-    assert list(gradebook.values()) == ["passed", "passed"]
-    assert len([name for name in read_grades(tmp_path / "out") if "replaced" not in name]) == 2
+def test_versions_outlast_the_loss_of_hidden_files(course):
+    course.hand_in("class", {"ada/a.py": PASS})
+    course.set_version("second")
+    course.hand_in("late", {"bob/a.py": PASS})
+    course.table.with_name(".cake.digest").unlink()
+    assert course.grade("late", exercises="mine.py:pie") == {"ada": EARLIER, "bob": "passed"}
 
 
-def test_wrapping_folder_in_a_table_from_the_first_release_can_be_renamed(tmp_path):
-    (tmp_path / "out").mkdir()
-    rows = [["file", "verdict"], [f"jan4/ada/{FILE}", "failed"], [f"jan4/{BOB}", "failed"]]
-    write_rows(tmp_path / "out" / "grades.csv", rows)
-    gradebook = hand_in(tmp_path, "class.zip", {f"jan5/ada/{FILE}": PASS, f"jan5/{BOB}": PASS})
-    assert gradebook == {"ada": "passed", "bob": "passed"}
+def test_attempt_is_withdrawn_by_deleting_its_row(course):
+    course.hand_in("in", {"ada/a.py": PASS, "ada/b.py": FAIL, "bob/a.py": PASS})
+    write_records(course.table, [row for row in read_records(course.table) if row["verdict"] != "passed"])
+    assert course.grade("in/ada/b.py") == {"ada": "failed"}
 
 
-def test_wrapping_folder_in_a_students_zip_file_can_be_renamed(tmp_path):
-    hand_in(tmp_path, "in", {"ada.zip": build_zip({FILE: FAIL})})
-    assert hand_in(tmp_path, "in", {"ada.zip": build_zip({f"hw/{FILE}": PASS})}) == {"ada.zip": "passed"}
+def test_answer_that_a_browser_saved_as_text_is_not_missing(course):
+    files = {"ada/cake.py.txt": "", "bob/cake.py.txt": "", "bob/cake.py": PASS, "cy/hand_over.py.txt": ""}
+    assert course.hand_in("in", files) == {"ada": "unreadable", "bob": "passed", "cy": "missing"}
 
 
-def test_attempts_in_two_folders_both_count(tmp_path):
-    hand_in(tmp_path, "in", {f"bob/a/{FILE}": PASS})
-    assert hand_in(tmp_path, "late", {f"bob/b/{FILE}": FAIL}) == {"bob": "attempts disagree: failed, passed"}
+def test_one_output_folder_keeps_the_grades_of_two_exercises(course):
+    course.hand_in("in", {"ada.py": PASS}, "--output", "grades")
+    course.write("in", {"ada.py": FAIL})
+    assert course.grade("in", "--output", "grades", exercises="mine.py:pie") == {"ada": "passed"}
+    assert course.read_column("pie") == {"ada": "failed"}
 
 
-def test_student_keeps_their_row_after_a_spreadsheet_drops_their_zeros(tmp_path):
-    hand_in(tmp_path, "in", {f"00123/{FILE}": FAIL})
-    rows = [["student", EXERCISE, "passed", "marks"], ["123", "failed", "0", "9"]]
-    write_rows(tmp_path / "out" / "gradebook.csv", rows)
-    hand_in(tmp_path, "in", {f"00123/{FILE}": PASS})
-    assert read_gradebook(tmp_path / "out") == {"00123": ["passed", "1", "9"]}
+def test_each_student_has_one_folder_to_send_back(course):
+    long = "x" * 50
+    course.write(
+        "in", {"ada/a.py": FAIL, "ada/b.py": PASS, "ada/c.py": EMPTY, f"{long}1.py": FAIL, f"{long}2.py": FAIL}
+    )
+    course.write("late.zip", {"Ada/a.py": FAIL, "bob/a.py": EMPTY})
+    for source in "in", "late.zip":
+        course.grade(source, exercises="mine.py:cake,mine.py:pie")
+    folders = list((course.folder / "grades" / "feedback").iterdir())
+    assert len({folder.name.lower() for folder in folders}) == 5
+
+    [ada] = [folder for folder in folders if folder.name == "ada"]
+    cake, pie = sorted(path.name for path in ada.glob("*.html"))
+    assert (ada / "index.txt").read_text(encoding="utf-8") == (
+        f"ada\n\ncake: passed\n  ada/a.py: failed. See {cake}\n  ada/b.py: passed\n"
+        f"\npie: passed\n  ada/a.py: failed. See {pie}\n  ada/b.py: passed\n"
+    )
+    assert (course.table.parent / read_records(course.table)[0]["page"]).samefile(ada / cake)
 
 
-def test_answer_that_a_browser_saved_as_text_is_not_missing(tmp_path):
-    files = {f"ada/{FILE}.txt": EMPTY, f"{BOB}.txt": EMPTY, BOB: PASS, "cy/hand_over.py.txt": EMPTY}
-    assert hand_in(tmp_path, "in", files) == {"ada": "unreadable", "bob": "passed", "cy": "missing"}
+def test_page_that_cannot_be_saved_costs_no_grade(course, capsys):
+    write_file(course.folder / "grades" / "feedback" / "ada", "in the way")
+    assert course.hand_in("in", {"ada.py": FAIL}) == {"ada": "failed"}
+    assert "couldn't be saved" in capsys.readouterr().err

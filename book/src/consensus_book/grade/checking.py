@@ -9,10 +9,8 @@ import builtins
 import json
 import linecache
 import os
-import signal
 import sys
 from collections.abc import Callable, Mapping
-from contextlib import suppress
 from functools import cached_property, partial
 from pathlib import Path
 from traceback import walk_tb
@@ -22,6 +20,7 @@ from consensus_book.catalog import CATALOG
 from consensus_book.grade.imports import list_modules, prefer_own_files
 from consensus_book.grade.installers import disable_installers
 from consensus_book.grade.jobs import JOB_FILE, PULSE_FILE, REPORT_FILE, WORK_FOLDER, Job, create_report
+from consensus_book.grade.limits import limit_process
 from consensus_book.grade.references import load_assignment
 from consensus_book.grade.results import NoResult, Result, add_note
 from consensus_book.grading.editor.check_result import encode_error, encode_outcome
@@ -41,7 +40,6 @@ from consensus_lab.model.node import is_protocol
 from consensus_lab.model.values.text import capitalize
 from consensus_lab.widgets.requests.dispatch import handle_json
 
-MAX_MEMORY = 4 * 2**30  # bytes per process
 MAX_CELL_ITERATIONS = 30_000_000  # Outside a check, a long loop is ordinary, so the editor's limit is too low.
 CELL_FILES = ("<ipython-input-", "<timed ")  # how the names start under which IPython compiles a cell
 ORIGINAL_CHECK = Exercise.check
@@ -125,9 +123,16 @@ class Worker:
         if "get_ipython" in self._job["code"]:
             self._create_shell()
         target = ExerciseTarget(self._exercise)
+        self._start_clock()
         request = json.dumps({"type": "check", "code": self._job["code"]})
         reply = json.loads(handle_json(request, lambda request: check_code(target, read_check_request(request))))
         self._report["result"] = _blame_grader(reply["error"]) if "error" in reply else reply["check"]
+
+    def _start_clock(self) -> None:
+        """Tell the grader that some of the student's code starts now."""
+        os.dup2(1, 2)  # Standard error is now discarded, as standard output is.
+        with (self._folder / PULSE_FILE).open("ab") as pulse:
+            pulse.write(b".")
 
     def _create_shell(self) -> Any:
         from consensus_book.grade.shell import create_shell  # Most .py files are graded sooner than IPython loads.
@@ -143,8 +148,7 @@ class Worker:
         for cell in self._job["cells"]:
             self._report["cell"] = cell["number"]
             self._save()
-            with (self._folder / PULSE_FILE).open("ab") as pulse:
-                pulse.write(b".")
+            self._start_clock()
             shell.line_offset = cell["offset"]
             with limit_loops(MAX_CELL_ITERATIONS):
                 shell.run_cell(cell["source"], store_history=True)
@@ -231,10 +235,6 @@ def _blame_grader(why: str) -> NoResult:
 
 def run_worker(folder: str) -> None:
     """Do the job in a folder, and end the process, even if it has started threads."""
-    with suppress(ImportError, ValueError):  # Windows and macOS don't support this limit.
-        import resource
-
-        resource.setrlimit(resource.RLIMIT_AS, (MAX_MEMORY, MAX_MEMORY))
-    signal.signal(signal.SIGINT, signal.SIG_DFL)  # Ctrl-C then ends even a loop inside a builtin.
+    limit_process()
     Worker(Path(folder)).run()
     os._exit(0)

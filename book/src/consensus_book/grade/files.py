@@ -14,7 +14,6 @@ from typing import IO, NamedTuple
 from zipfile import BadZipFile, ZipFile, ZipInfo
 
 from consensus_book.grade.results import NoResult, UsageError, refuse, skip
-from consensus_book.grade.tables import to_cell
 from consensus_lab.model.errors import format_error
 
 MAX_FILE_SIZE = 50 * 2**20  # bytes; a notebook includes its outputs
@@ -75,10 +74,13 @@ def list_files(path: Path, excluded: Collection[Path], cleanup: ExitStack) -> li
         if path.is_dir():
             outer = list(_list_folder(path.resolve(), PurePosixPath(), [other.resolve() for other in excluded]))
         else:
-            archive = cleanup.enter_context(ZipFile(path))
+            archive = cleanup.enter_context(ZipFile(path, metadata_encoding="utf-8"))
             outer = _list_archive(archive, archive.open)
     except (OSError, BadZipFile) as error:
         raise UsageError(f"submissions must be readable, but {path} isn't: {error}; download it again") from None
+    except UnicodeDecodeError as error:
+        problem = f"the names in {path} must be UTF-8 text, got {error.object!r}"
+        raise UsageError(f"{problem}; unzip it on the kind of system that made it, and grade the folder") from None
     total = _measure(outer)
     _require_size(path, total)
     scratch = Path(cleanup.enter_context(TemporaryDirectory(ignore_cleanup_errors=True)))
@@ -88,7 +90,7 @@ def list_files(path: Path, excluded: Collection[Path], cleanup: ExitStack) -> li
         total += _measure(inner) - _measure([entry])
         _require_size(path, total)
         entries += inner
-    return _tell_apart(sorted(entries, key=lambda entry: entry.name))
+    return sorted(entries, key=lambda entry: entry.name)
 
 
 def _measure(entries: list[Entry]) -> int:
@@ -177,21 +179,6 @@ def _open_member(path: Path, member: ZipInfo) -> Iterator[IO[bytes]]:
     """Open a zip file only while one of its members is read, since a class has more of them than can be open."""
     with ZipFile(path) as archive, archive.open(member) as file:
         yield file
-
-
-def _tell_apart(entries: list[Entry]) -> list[Entry]:
-    """Add a number to files whose names would look the same in a table, as two members of a zip file can."""
-    taken = set()
-    named = []
-    for entry in entries:
-        name = entry.name
-        number = 1
-        while to_cell(name.as_posix()) in taken:
-            number += 1
-            name = entry.name.with_stem(f"{entry.name.stem} ({number})")
-        taken.add(to_cell(name.as_posix()))
-        named.append(entry._replace(name=name))
-    return named
 
 
 def copy_files(entries: list[Entry], folder: Path) -> None:

@@ -1,138 +1,77 @@
 """``gradebook.csv``: a row for each student, a column for each exercise, and the number passed.
 
 The exercises' own tables are the record, and these cells are computed from them each time. The exercises in earlier
-commands keep their columns, and so does whatever the teacher has added.
+commands keep their columns, and so does whatever the teacher has added. A spreadsheet may rewrite a name such as 007 or
+21E104, so each row also has a *key*: the name and a slash.
 """
 
-import os
 import re
 from collections import defaultdict
-from collections.abc import Collection, Sequence
-from pathlib import Path
-from typing import NamedTuple
+from collections.abc import Collection
 
-from consensus_book.grade.grades import GRADES_FILE, Grade, GradeTable
+from consensus_book.grade.grades import GradeTable
+from consensus_book.grade.layout import STUDENT, Layout
 from consensus_book.grade.results import VERDICTS
-from consensus_book.grade.tables import Row, Table, read_table
+from consensus_book.grade.standings import PASSED, Standing, list_standings
+from consensus_book.grade.students import to_name
+from consensus_book.grade.tables import Row, read_table
 
-GRADEBOOK_FILE = "gradebook.csv"
-STUDENT = "student"
-PASSED = "passed"
-MISSING = "missing"
-DISAGREE = "attempts disagree"
-
-
-class Layout(NamedTuple):
-    """Where the results go."""
-
-    gradebook: Path
-    folders: dict[str, Path]  # of the table of each exercise in the gradebook, by its name
+KEY = "gradebook_row"  # as in an exercise's table
+NUMBER = re.compile(r"\d+(\.\d+)?(e\+?\d+)?", re.IGNORECASE)
 
 
-def choose_layout(output: Path | None, exercises: Sequence[str]) -> Layout:
-    """Give each exercise a folder beside the gradebook, unless `output` is named for one exercise alone."""
-    root = output or Path("grades")
-    first, *others = exercises
-    if output and not others:
-        parent = output.resolve().parent
-        if output.resolve().name == first and (parent / GRADEBOOK_FILE).exists():
-            root = parent
-    folders = _find_tables(root)
-    is_alone = root == output and not others and all(folder == root for folder in folders.values())
-    for name in exercises:
-        folders.setdefault(name, root if is_alone else root / name)
-    return Layout(root / GRADEBOOK_FILE, folders)
+class Gradebook:
+    """The standings that the exercises' tables give."""
 
+    def __init__(self, layout: Layout) -> None:
+        self.layout = layout
+        self.columns: dict[str, dict[str, Standing]] = {}  # by exercise and then by student
+        tables = {name: GradeTable(folder) for name, folder in layout.folders.items()}
+        for name, table in tables.items():
+            path = layout.locate_digest(name)
+            # A copy of the folder may lack its hidden files. The last row then has the best evidence.
+            last = next((each.exercise_digest for each in reversed(table.grades) if each.graded_for == name), "")
+            digest = path.read_text(encoding="utf-8") if path.exists() else last
+            self.columns[name] = list_standings(table.grades, name, digest)
+        self._old_names = {old: new for table in tables.values() for old, new in table.old_names.items()}
+        self.students = {student for column in self.columns.values() for student in column}
 
-def _find_tables(root: Path) -> dict[str, Path]:
-    """Return the folder of each exercise that a gradebook already has."""
-    beside = {grade.graded_for for grade in GradeTable(root).list_grades()}
-    folders = {}
-    for name in filter(None, read_gradebook(root / GRADEBOOK_FILE).headings.values()):
-        if name in beside:
-            folders[name] = root
-        elif _has_table(root / name):
-            folders[name] = root / name
-    return folders
+    def describe(self, student: str) -> dict[str, str]:
+        """Return a student's cells by heading. They may have been graded for only some of the exercises."""
+        columns = self.columns.items()
+        cells = {name: each[student].text if student in each else VERDICTS["not_graded"] for name, each in columns}
+        return {STUDENT: student, **cells, PASSED: str(list(cells.values()).count(PASSED))}
 
+    def save(self) -> None:
+        """Update the file, or raise UsageError unless that is safe."""
+        own_columns = [STUDENT, *self.columns, PASSED, KEY]
+        table = read_table(self.layout.gradebook, [STUDENT], own_columns)
+        if not table.headings.keys() - own_columns:  # No formula can refer to a position, so the total can move.
+            table.headings.clear()
+        table.add_columns(own_columns)
+        self._add_keys(table.rows)
+        # A row goes if its student has no attempts left or has another row, unless the teacher has written in it.
+        marked = [any(row[key] for key in row.keys() - own_columns) for row in table.rows]
+        unlisted = self.students - {to_name(row[KEY]) for row, is_marked in zip(table.rows, marked) if is_marked}
+        rows = []
+        for row, is_marked in zip(table.rows, marked):
+            student = to_name(row[KEY])
+            if is_marked or student in unlisted or not (student or row[STUDENT] in self._old_names):
+                rows.append(row | self.describe(student) if student else row)
+            unlisted.discard(student)
+        table.rows = rows + [{KEY: f"{student}/", **self.describe(student)} for student in sorted(unlisted)]
+        table.save()
 
-def _has_table(folder: Path) -> bool:
-    return os.path.isfile(folder / GRADES_FILE)  # A heading may be no valid name for a folder.
-
-
-def read_gradebook(path: Path) -> Table:
-    """Read a gradebook, or raise UsageError unless it can be updated safely."""
-    return read_table(path, required=[STUDENT])
-
-
-def update_gradebook(layout: Layout) -> Table:
-    """Compute the gradebook from the exercises' tables, and save it."""
-    columns = {name: _summarize(GradeTable(folder), name) for name, folder in layout.folders.items()}
-    students = {student for column in columns.values() for student in column}
-    table = read_gradebook(layout.gradebook)
-    _restore_zeros(table, students)
-    own_columns = [STUDENT, *columns, PASSED]
-    if not table.headings.keys() - own_columns:  # No formula can refer to a position, so the total can stay last.
-        table.headings.clear()
-    table.add_columns(own_columns)
-    # A student whose rows were deleted goes too, unless the teacher has written something in their row.
-    table.rows = [row for row in table.rows if row[STUDENT] in students or not _is_computed(row, columns)]
-    listed = {row[STUDENT] for row in table.rows}
-    for student in sorted(students - listed):
-        table.rows.append({STUDENT: student})
-    for row in table.rows:
-        if row[STUDENT] in students:
-            # A student may have been graded for only some of the exercises.
-            verdicts = {name: column.get(row[STUDENT], VERDICTS["not_graded"]) for name, column in columns.items()}
-            row.update(verdicts.items())
-            row[PASSED] = str(list(verdicts.values()).count(VERDICTS["passed"]))
-    table.save()
-    return table
-
-
-def _restore_zeros(table: Table, students: set[str]) -> None:
-    """Put back the zeros that a spreadsheet has dropped from the start of a student's number."""
-    numbers = defaultdict(list)
-    for student in students - {row[STUDENT] for row in table.rows}:
-        if student.isdigit():
-            numbers[student.lstrip("0") or "0"].append(student)
-    for row in table.rows:
-        if row[STUDENT] not in students and len(numbers[row[STUDENT]]) == 1:
-            row[STUDENT] = numbers[row[STUDENT]].pop()
-
-
-def _is_computed(row: Row, exercises: Collection[str]) -> bool:
-    """Return whether a row has nothing that a teacher wrote."""
-    if not row[PASSED].isdigit() or any(row[key] for key in row.keys() - {STUDENT, PASSED, *exercises}):
-        return False
-    return all(row[name] in ("", MISSING, *VERDICTS.values()) or row[name].startswith(DISAGREE) for name in exercises)
-
-
-def _summarize(table: GradeTable, exercise: str) -> dict[str, str]:
-    """Return the cell of each student who has a row in an exercise's table."""
-    grades = [grade for grade in table.list_grades() if grade.graded_for in ("", exercise)]
-    verdicts = {grade.gradebook_row.removesuffix("/"): set[str]() for grade in grades if _may_count(grade)}
-    # A replaced row still counts if the rows that took its name are another student's, or have no answer.
-    attempts = [grade for grade in grades if _may_count(grade) and grade.is_attempt == "yes"]
-    latest = {
-        (grade.gradebook_row, grade.name): grade.version for grade in sorted(attempts, key=lambda grade: grade.version)
-    }
-    for grade in attempts:
-        if grade.version == latest[grade.gradebook_row, grade.name]:
-            verdicts[grade.gradebook_row.removesuffix("/")].add(grade.verdict)
-    misnamed = re.compile(rf"({re.escape(exercise)}[^/]*\.py|\.ipynb)\.(txt|json)$", re.IGNORECASE)  # by a browser
-    for grade in grades:
-        student = grade.gradebook_row.removesuffix("/")
-        if misnamed.search(grade.file) and not verdicts[student]:
-            verdicts[student].add(VERDICTS["unreadable"])
-    return {student: _describe(sorted(each)) for student, each in verdicts.items()}
-
-
-def _may_count(grade: Grade) -> bool:
-    return bool(grade.graded_from) or not grade.is_replaced  # Without its source, a row's student is only a guess.
-
-
-def _describe(verdicts: list[str]) -> str:
-    if len(verdicts) > 1:
-        return f"{DISAGREE}: {', '.join(verdicts)}"
-    return verdicts[0] if verdicts else MISSING
+    def _add_keys(self, rows: Collection[Row]) -> None:
+        """Match the rows of an old gradebook, and those that the teacher has added, with their students."""
+        students = {student: student for student in self.students} | self._old_names
+        numbers = defaultdict(list)  # the names that a spreadsheet may have rewritten, by their value
+        for name in students.keys() - {row[STUDENT] for row in rows}:
+            if NUMBER.fullmatch(name):
+                numbers[float(name)].append(name)
+        for row in rows:
+            name = to_name(row[STUDENT])
+            if name not in students and NUMBER.fullmatch(name) and len(numbers[float(name)]) == 1:
+                [name] = numbers[float(name)]
+            if not row[KEY].strip() and students.get(name):
+                row[KEY] = f"{students[name]}/"

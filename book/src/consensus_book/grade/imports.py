@@ -14,7 +14,7 @@ def list_modules(folder: Path) -> dict[str, Path]:
     for name, module in list(sys.modules.items()):
         file = getattr(module, "__dict__", {}).get("__file__")
         top, _, _ = name.partition(".")
-        if not isinstance(file, str) or top in PACKAGES:
+        if not isinstance(file, str) or folder.name not in file or top in PACKAGES:  # Parsing every path is slow.
             continue
         if Path(file) == folder / f"{top}.py" or Path(file).is_relative_to(folder / top):
             files[name] = Path(file)

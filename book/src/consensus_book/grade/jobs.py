@@ -6,7 +6,8 @@ from consensus_book.grade.results import Result
 
 JOB_FILE = "job.json"
 REPORT_FILE = "report.json"
-PULSE_FILE = "pulse"  # grows as each cell starts, which gives the worker more time
+PULSE_FILE = "pulse"  # grows as the student's code or one of its cells starts, which gives the worker more time
+LOG_FILE = "log"  # the worker's standard error, until the student's code starts
 WORK_FOLDER = "work"  # has the copy of the student's files
 
 

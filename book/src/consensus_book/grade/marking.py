@@ -10,6 +10,7 @@ from collections.abc import Generator, Iterator, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from contextlib import suppress
 from functools import cached_property
+from hashlib import sha256
 from pathlib import PurePosixPath
 from threading import Event
 from typing import NamedTuple
@@ -37,7 +38,7 @@ class Mark(NamedTuple):
     assignment: Assignment
     submission: Submission
     result: Result
-    digest: str  # of the code, or "" if none was read
+    digest: str  # of the code, and after a plus sign, of its `imports`; "" if none was read
     is_attempt: bool  # as opposed to an unchanged starter, a file without a protocol, and so on
     imports: list[PurePosixPath]  # the student's other files that this one imported
 
@@ -68,7 +69,7 @@ class Task:
         files = [file for file in files if file.name != self._submission.file.name]
         if self._assignment.folder:
             files += [describe_file(path, PurePosixPath(path.name)) for path in self._assignment.folder.glob("*.py")]
-        if not any(map(_has_check, files)):
+        if not any(CHECK.search(_read_code(file)) for file in files):
             return []
         return [part for file in files for part in file.name.with_suffix("").parts]
 
@@ -136,6 +137,8 @@ class Task:
         stoppage = None
         while not self._stop.is_set():
             report, failure = self._run_job(cells)
+            if failure["kind"] == "grader_error":  # No cell has run, so nothing else may be graded in their place.
+                return self._accept(failure, [])
             errors = [add_note(each["result"], f"That is in code cell {each['cell']}.") for each in report["errors"]]
             if report["checked"] == cells[-1].number:
                 result = report["result"] or failure
@@ -186,7 +189,9 @@ class Task:
     def conclude(self, result: Result) -> Mark:
         """Return the mark for the result of `run`."""
         digest = "" if self._obstacle else self._answer.digest
-        imports = [PurePosixPath(name) for name in self._imports]
+        imports = sorted(set(map(PurePosixPath, self._imports)) - {self._submission.file.name})
+        if modules := [_read_code(file) for file in self._submission.own_files if file.name in imports]:
+            digest += f"+{sha256(repr(modules).encode()).hexdigest()[:8]}"
         return Mark(self._assignment, self._submission, result, digest, self._is_attempt(result), imports)
 
     def _is_attempt(self, result: Result) -> bool:
@@ -210,11 +215,11 @@ class Task:
         return bool(has_protocol) and not any(is_same_code(code, other) for other in starters)
 
 
-def _has_check(file: Entry) -> bool:
+def _read_code(file: Entry) -> bytes:
     if callable(file.contents) and file.size <= MAX_FILE_SIZE:
         with suppress(Exception), file.contents() as stream:  # A file that can't be read says so in its own row.
-            return bool(CHECK.search(stream.read(MAX_CODE_LENGTH)))
-    return False
+            return stream.read(MAX_CODE_LENGTH)
+    return b""
 
 
 def mark_submissions(

@@ -1,9 +1,8 @@
 """Save a page with the hint and the replay of a result, under a name that any system allows."""
 
 import re
-from collections.abc import Collection
 from html import escape
-from pathlib import Path, PurePosixPath
+from pathlib import Path
 
 import consensus_book.widgets  # noqa: F401  registers the bundle that draws a result
 from consensus_book.grade.results import Result
@@ -11,7 +10,7 @@ from consensus_lab.widgets.base import BaseWidget
 
 MAX_NAME_LENGTH = 50  # characters in each part of a page's path
 # What Windows doesn't allow in a file's name: some characters, a space or a dot at the end, and the name of a device.
-FORBIDDEN_CHARACTER = re.compile(r'[<>:"\\|?*\x00-\x1f]|[ .]$')
+FORBIDDEN_CHARACTER = re.compile(r'[<>:"/\\|?*\x00-\x1f]|[ .]$')
 DEVICE_NAME = re.compile(r"(con|prn|aux|nul|com\d|lpt\d) *(\.|$)", re.IGNORECASE)
 
 
@@ -40,17 +39,6 @@ def to_file_name(text: str) -> str:
     """Return a name that a file or a folder can have on any system."""
     name = FORBIDDEN_CHARACTER.sub("_", text[:MAX_NAME_LENGTH])
     return f"_{name}" if DEVICE_NAME.match(name) else name
-
-
-def choose_page(name: PurePosixPath, taken: Collection[str]) -> str:
-    """Return a path for a submission's page. `taken` has the others in lowercase, as a file system may see them."""
-    stem = "/".join(map(to_file_name, (*name.relative_to(name.anchor).parent.parts, name.stem)))
-    page = f"{stem}.html"
-    number = 1
-    while page.lower() in taken:
-        number += 1
-        page = f"{stem}-{number}.html"
-    return page
 
 
 def save_page(path: Path, title: str, result: Result) -> None:

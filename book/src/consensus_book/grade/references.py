@@ -1,7 +1,10 @@
 """Load an exercise from its *reference*: the name of one of the book's, or else ``FILE:VARIABLE``."""
 
+import ast
+import re
 import runpy
 import sys
+from hashlib import sha256
 from pathlib import Path
 from typing import NamedTuple
 
@@ -11,6 +14,9 @@ from consensus_book.grade.results import UsageError
 from consensus_book.grading.exercise import Exercise
 from consensus_lab.model.errors import Failure
 
+# What `ast.dump` shows in some versions of Python and not in others.
+OPTIONAL = re.compile(r"\w+=(\[\]|Load\(\))|, ")
+
 
 class Assignment(NamedTuple):
     """An exercise to grade against."""
@@ -19,6 +25,7 @@ class Assignment(NamedTuple):
     exercise: Exercise
     folder: Path | None  # of the teacher's file, and so of the files that were handed out
     known: dict[str, Exercise]  # every exercise that students may have had an editor for, by name
+    digest: str = "built-in"  # changes with the code of a teacher's exercise
 
 
 def load_assignments(references: str) -> list[Assignment]:
@@ -31,12 +38,22 @@ def load_assignments(references: str) -> list[Assignment]:
             both = f"{assignments[name].reference} and {reference}"
             raise UsageError(f"each exercise needs a name of its own, but {both} are both {name!r}; leave one out")
         assignments[name] = assignment
-        if assignment.folder:  # The next file may have other neighbors with the same names.
+        if assignment.folder:
+            assignments[name] = assignment._replace(digest=_compute_digest(assignment, assignment.folder))
+            # The next file may have other neighbors with the same names.
             sys.path.remove(str(assignment.folder))
             for module in list_modules(assignment.folder):
                 del sys.modules[module]
     known = {name: exercise for each in assignments.values() for name, exercise in each.known.items()}
     return [assignment._replace(known=known) for assignment in assignments.values()]
+
+
+def _compute_digest(assignment: Assignment, folder: Path) -> str:
+    """Return a digest of the code, without its comments, in an exercise's file and the neighbors that it imported."""
+    file, _, variable = assignment.reference.rpartition(":")
+    files = [Path(file), *sorted(each for each in list_modules(folder).values() if each.suffix == ".py")]
+    outlines = [variable, *(OPTIONAL.sub("", ast.dump(ast.parse(each.read_bytes()))) for each in files)]
+    return f"sha256:{sha256(ascii(outlines).encode()).hexdigest()[:16]}"
 
 
 def _split(text: str) -> list[str]:

@@ -7,6 +7,7 @@ import csv
 import os
 import shutil
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -27,6 +28,7 @@ class Table:
     path: Path
     headings: dict[str | int, str] = field(default_factory=dict)  # by their keys in a `Row`
     rows: list[Row] = field(default_factory=list)
+    stamp: tuple[int, int] = (-1, -1)  # that the file had when this last wrote it, if it has
 
     def add_columns(self, headings: Sequence[str]) -> None:
         """Add the columns that are missing. They go at the end, so that a teacher's formulas stay right."""
@@ -49,14 +51,33 @@ class Table:
             if path.exists():
                 shutil.copymode(path, draft)
             draft.replace(path)
+            self.stamp = read_stamp(path)
         except OSError as error:
             raise UsageError(_describe_access(self.path, error)) from None
         finally:
             draft.unlink(missing_ok=True)
 
+    def append(self, rows: Sequence[Row]) -> None:
+        """Add rows to a file that still has this table's `stamp`, without writing the others again."""
+        try:
+            with self.path.open("a", encoding="utf-8", newline="") as file:
+                csv.writer(file).writerows([[row.get(key, "") for key in self.headings] for row in rows])
+        except OSError as error:
+            with suppress(OSError):
+                os.truncate(self.path, self.stamp[0])  # A full disk leaves half a row.
+            raise UsageError(_describe_access(self.path, error)) from None
+        self.stamp = read_stamp(self.path)
 
-def read_table(path: Path, required: Sequence[str]) -> Table:
+
+def read_stamp(path: Path) -> tuple[int, int]:
+    """Return a file's size and time, which show whether another program has written it."""
+    return (path.stat().st_size, path.stat().st_mtime_ns) if os.path.exists(path) else (0, 0)
+
+
+def read_table(path: Path, required: Sequence[str], optional: Sequence[str] = ()) -> Table:
     """Read a table that has the `required` headings. If there is no such file, the table is empty.
+
+    Those and the `optional` ones may be in another case, or have spaces around them.
 
     Raises
     ------
@@ -66,7 +87,9 @@ def read_table(path: Path, required: Sequence[str]) -> Table:
     lines = _read_lines(path) if path.exists() else []
     if not lines:
         return Table(path)
-    headings, *records = lines
+    first, *records = lines
+    own = {heading.lower(): heading for heading in (*required, *optional) if heading not in first}
+    headings = [own.get(heading.strip().lower(), heading) for heading in first]
     if any(headings.count(heading) != 1 for heading in required):
         requirement = f"{path} must start with headings that are separated by commas, and have one each of"
         raise UsageError(f"{requirement} {', '.join(required)}, got {','.join(headings)!r:.80}; {FIX}")

@@ -1,0 +1,66 @@
+"""The folder to send back to each student, with an index of their verdicts and a page for each failed attempt."""
+
+import sys
+from collections.abc import Callable
+from hashlib import sha256
+from pathlib import Path, PurePosixPath
+
+from consensus_book.grade.gradebook import Gradebook
+from consensus_book.grade.grades import Grade
+from consensus_book.grade.pages import save_page, to_file_name
+from consensus_book.grade.results import Result
+
+INDEX_FILE = "index.txt"
+
+
+class Feedback:
+    """The students' folders."""
+
+    def __init__(self, root: Path) -> None:
+        self._root = root
+        self._names = {path.name.casefold(): path.name for path in root.glob("*")}
+
+    def _locate_folder(self, student: str) -> Path:
+        """Return a folder that is no other student's, even on a disk that ignores case."""
+        name = to_file_name(student)
+        is_own = name == student and self._names.setdefault(name.casefold(), name) == name
+        return self._root / (name if is_own else f"{name}-{_abbreviate(student)}")
+
+    def locate_page(self, grade: Grade) -> Path:
+        """Return the path of an attempt's page, which is no other attempt's."""
+        name = f"{to_file_name(grade.graded_for)}-{_abbreviate(grade.identity)}.html"
+        return self._locate_folder(grade.student) / name
+
+    def add_page(self, grade: Grade, result: Result) -> None:
+        """Save an attempt's page, unless it is there already."""
+        if not (path := self.locate_page(grade)).exists():
+            self._save(path, lambda draft: save_page(draft, grade.file, result))
+
+    def update_index(self, student: str, gradebook: Gradebook) -> None:
+        """Write a student's verdicts, and the attempts behind them."""
+        folder = self._locate_folder(student)
+        lines = [student]
+        for exercise, column in gradebook.columns.items():
+            if standing := column.get(student):
+                lines += ["", f"{exercise}: {standing.text}", *(_describe(each, folder) for each in standing.attempts)]
+                lines += [f"{_describe(each, folder)} (earlier version)" for each in standing.outdated]
+        self._save(folder / INDEX_FILE, lambda draft: draft.write_text("\n".join(lines) + "\n", encoding="utf-8"))
+
+    def _save(self, path: Path, write: Callable[[Path], object]) -> None:
+        """Write a file in one step. If that fails, go on without it, since the grades matter more."""
+        try:
+            path.parent.mkdir(parents=True, exist_ok=True)
+            write(self._root / ".draft")
+            (self._root / ".draft").replace(path)
+        except OSError as error:
+            print(f"\n{path} couldn't be saved: {error.strerror}. Grade again to write it.", file=sys.stderr)
+
+
+def _describe(grade: Grade, folder: Path) -> str:
+    page = PurePosixPath(grade.page).name
+    details = f". See {page}" if page and (folder / page).exists() else ""
+    return f"  {grade.file}: {grade.verdict}{details}"
+
+
+def _abbreviate(value: object) -> str:
+    return sha256(ascii(value).encode()).hexdigest()[:8]

@@ -1,0 +1,75 @@
+"""Where the results go, and the lock that gives their folder to one grader at a time."""
+
+import os
+import sys
+from collections.abc import Sequence
+from contextlib import ExitStack
+from pathlib import Path
+from typing import NamedTuple
+
+from filelock import FileLock, Timeout
+
+from consensus_book.grade.grades import GRADES_FILE, GradeTable
+from consensus_book.grade.results import UsageError
+from consensus_book.grade.tables import read_table
+
+GRADEBOOK_FILE = "gradebook.csv"
+FEEDBACK_FOLDER = "feedback"
+STUDENT = "student"  # the heading that makes a table a gradebook
+
+
+class Layout(NamedTuple):
+    """The places of the results."""
+
+    gradebook: Path
+    feedback: Path  # has a folder for each student
+    folders: dict[str, Path]  # of the table of each exercise in the gradebook, by its name
+
+    def locate_digest(self, exercise: str) -> Path:
+        """Return the file with the digest that an exercise had when it was last graded."""
+        return self.folders[exercise] / f".{exercise}.digest"
+
+
+def claim_layout(output: Path | None, exercises: Sequence[str], cleanup: ExitStack) -> Layout:
+    """Give each exercise a folder beside the gradebook, unless `output` is named for one exercise alone.
+
+    No other grader has the gradebook or its tables until `cleanup` is closed.
+    """
+    root = output or Path("grades")
+    if output and [root.resolve().name] == list(exercises) and (root.resolve().parent / GRADEBOOK_FILE).exists():
+        root = root.resolve().parent
+    _claim(root, cleanup)
+    folders = _find_tables(root)
+    is_alone = root == output and len(exercises) == 1 and all(folder == root for folder in folders.values())
+    for name in exercises:
+        folders.setdefault(name, root if is_alone else root / name)
+    for folder in sorted({folders[name] for name in exercises} - {root}):
+        _claim(folder, cleanup)
+    return Layout(root / GRADEBOOK_FILE, root / FEEDBACK_FOLDER, folders)
+
+
+def _claim(folder: Path, cleanup: ExitStack) -> None:
+    """Create a folder, and wait until no other grader has it."""
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+        lock = FileLock(folder / ".lock")
+        try:
+            cleanup.enter_context(lock.acquire(timeout=0))
+        except Timeout:
+            print(f"Waiting for another grader to finish with {folder}.", file=sys.stderr, flush=True)
+            cleanup.enter_context(lock.acquire())
+    except OSError as error:
+        problem = f"{folder} can't be written: {error.strerror}"
+        raise UsageError(f"the results need a folder, but {problem}; use --output") from None
+
+
+def _find_tables(root: Path) -> dict[str, Path]:
+    """Return the folder of each exercise that a gradebook already has."""
+    beside = {grade.graded_for for grade in GradeTable(root).grades}
+    folders = {}
+    for name in filter(None, read_table(root / GRADEBOOK_FILE, [STUDENT]).headings.values()):
+        if name in beside:
+            folders[name] = root
+        elif os.path.isfile(root / name / GRADES_FILE):  # A heading may be no valid name for a folder.
+            folders[name] = root / name
+    return folders
