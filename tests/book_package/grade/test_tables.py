@@ -66,7 +66,8 @@ def test_verdicts_and_headings_are_read_in_any_case(course):
     course.hand_in("in", {"ada.py": PASS, "bob.py": FAIL})
     rows = [row | {"verdict": row["verdict"].upper(), "is_attempt": "Yes"} for row in read_records(course.table)]
     write_records(course.table, [{f"{key.title()} ": cell for key, cell in row.items()} for row in rows])
-    assert course.grade("in") == {"ada": "passed", "bob": "failed"}
+    write_rows(course.gradebook, [["Student", " Cake"]])
+    assert course.grade("in", exercises="mine.py:pie") == course.grade("in") == {"ada": "passed", "bob": "failed"}
     assert len(read_records(course.table)) == 2
 
 

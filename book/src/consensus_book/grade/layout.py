@@ -1,6 +1,5 @@
 """Where the results go, and the lock that gives their folder to one grader at a time."""
 
-import os
 import sys
 from collections.abc import Sequence
 from contextlib import ExitStack
@@ -65,11 +64,9 @@ def _claim(folder: Path, cleanup: ExitStack) -> None:
 
 def _find_tables(root: Path) -> dict[str, Path]:
     """Return the folder of each exercise that a gradebook already has."""
-    beside = {grade.graded_for for grade in GradeTable(root).grades}
-    folders = {}
-    for name in filter(None, read_table(root / GRADEBOOK_FILE, [STUDENT]).headings.values()):
-        if name in beside:
-            folders[name] = root
-        elif os.path.isfile(root / name / GRADES_FILE):  # A heading may be no valid name for a folder.
-            folders[name] = root / name
-    return folders
+    folders = {path.parent.name: path.parent for path in root.glob(f"*/{GRADES_FILE}")}
+    folders |= {grade.graded_for: root for grade in GradeTable(root).grades if grade.graded_for}
+    names = {name.lower(): name for name in folders}  # A teacher may have retyped a heading.
+    headings = read_table(root / GRADEBOOK_FILE, [STUDENT]).headings.values()
+    listed = [each if each in folders else names.get(each.strip().lower()) for each in headings]
+    return {name: folders[name] for name in listed if name}

@@ -26,7 +26,7 @@ def list_standings(grades: Sequence[Grade], exercise: str, digest: str) -> dict[
     """Return the standing of each student who has a row for an exercise."""
     students = defaultdict(list)
     for grade in grades:
-        if grade.graded_for in ("", exercise) and (student := grade.student):
+        if grade.graded_for.lower() in ("", exercise.lower()) and (student := grade.student):
             students[student].append(grade)
     return {student: _find_standing(rows, exercise, digest) for student, rows in students.items()}
 
