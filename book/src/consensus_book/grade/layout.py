@@ -26,7 +26,7 @@ class Layout(NamedTuple):
 
     def locate_digest(self, exercise: str) -> Path:
         """Return the file with the digest that an exercise had when it was last graded."""
-        return self.folders[exercise] / f".{exercise}.digest"
+        return self.folders[exercise] / f".{exercise.replace('/', '_')}.digest"
 
 
 def claim_layout(output: Path | None, exercises: Sequence[str], cleanup: ExitStack) -> Layout:
