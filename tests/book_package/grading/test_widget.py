@@ -139,7 +139,13 @@ def test_unbounded_state_space_is_reported(monkeypatch):
         edit_starter("hand_over", ("self.decide(value)", "self.send((self.id + 1) % 3, Final(value + '!'))"))
     )
     assert result["kind"] == "inconclusive" and "all schedules of up to" in result["why"]
-    assert "grow without bound?" in result["why"]
+    assert "its limit of 1,000 configurations" in result["why"] and "grow without bound?" in result["why"]
+
+
+def test_search_that_runs_out_of_time_says_so():
+    result = check_code(FIXED, seconds=1e-6)
+    assert result["headline"] == "Search incomplete: out of time"
+    assert "reached its time limit" in result["why"] and "?" not in result["why"]
 
 
 def test_falls_back_to_fuzzing(monkeypatch):

@@ -81,6 +81,7 @@ class CaseSearch:
         self.seconds = 0.0  # the sum of the time limits so far
         self._options = options
         self._graph: StateGraph | None = None
+        self._max_states = MAX_STATES  # of the latest exploration
         self._fuzz_seed = 0
 
     @property
@@ -130,6 +131,7 @@ class CaseSearch:
         max_states = MAX_STATES if seconds is None else MAX_STATES_TIMED
         if self.fuzz_violations:
             max_states = MAX_STATES_AFTER_VIOLATION
+        self._max_states = max_states
         if self._graph is None:
             properties = *self.case.properties, *self.case.sometimes
             self._graph = explore(
@@ -214,14 +216,20 @@ class CaseSearch:
     def _explain_incomplete(self, report: Report) -> Outcome:
         size = format_count(len(self.graph), "configuration")
         is_growing = any(result.reason == GROWING_CHANNELS for result in report)
-        if "bound" in self._options or is_growing:  # `Case.start` sets a bound on copies.
-            advice = "Every message that you resend multiplies the schedules. Can you resend fewer of them?"
+        advice = ""
+        if self.graph.interrupted:
+            cause, ending = "interrupted", "was interrupted"
+        elif self.seconds and len(self.graph) < self._max_states:
+            cause, ending = "out of time", "reached its time limit"
         else:
-            advice = "Does one of your fields, such as a counter or a set, grow without bound?"
+            cause, ending = "too many configurations", f"reached its limit of {self._max_states:,} configurations"
+            advice = " Does one of your fields, such as a counter or a set, grow without bound?"
+        if "bound" in self._options or is_growing:  # `Case.start` sets a bound on copies.
+            advice = " Every message that you resend multiplies the schedules. Can you resend fewer of them?"
         return Outcome(
             kind="inconclusive",
-            headline="Search incomplete: too many configurations",
-            why=f"No violation found so far, but the search hit its limit. {self.describe_coverage()} {advice}",
+            headline=f"Search incomplete: {cause}",
+            why=f"No violation found so far, but the search {ending}. {self.describe_coverage()}{advice}",
             results=report,
             properties=self.case.properties,
             lines=[("inconclusive", f"{self._describe()} (search incomplete after {size})")],
