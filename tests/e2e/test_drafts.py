@@ -114,5 +114,5 @@ def test_backups_are_limited_but_the_first_and_the_latest_are_kept(page, harness
     assert restore(page) == "# 50"
     for code in "# one more", "# and another":
         enter_code(page, code)
-    kept = page.evaluate("key => JSON.parse(localStorage[key]).backups", key)
+    kept = page.evaluate("key => JSON.parse(localStorage[key]).backups.map(({ text }) => text)", key)
     assert len(kept) == 50 and {"# 0", "# 50", "pass", "# one more"} <= set(kept)

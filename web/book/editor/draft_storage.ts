@@ -8,9 +8,10 @@
 
 import { batch, signal } from "@preact/signals";
 import { useLayoutEffect } from "preact/hooks";
-import { createStore, keepValid } from "#lab/shared/store.ts";
+import { createStore } from "#lab/shared/store.ts";
 import { useEvent } from "#lab/ui/hooks.ts";
 import type { Template } from "./payload.ts";
+import { hasTyping, isSameVersion, parseBackups, parseVersion, type Version } from "./versions.ts";
 
 /**
  * Announces a save within this tab, since the browser's "storage" event reaches only other tabs. In
@@ -22,54 +23,27 @@ const MAX_BACKUPS = 50;
 
 export type TemplateId = Pick<Template, "name">;
 
-/** The playground's menus that differ from its template's, by name. */
-export type Settings = Record<string, string | number>;
-
-export const parseSettings = (stored: unknown): Settings =>
-  keepValid(stored, (value) => typeof value === "string" || typeof value === "number");
-
-export const hasSettings = (settings: Settings) => Object.keys(settings).length > 0;
-
-export interface Saved {
-  /** Null if the reader hasn't changed the code. */
-  text: string | null;
-  /** The playground's custom property. */
-  property: string;
-  settings: Settings;
+export interface Saved extends Version {
   /** Other versions. The last one is restored first. */
-  backups: string[];
+  backups: Version[];
   /** The code that last passed the exercise. */
   passed: string | null;
-  /** The code that Reset last backed up, and the settings that it had. */
-  lastReset?: { text: string; settings: Settings };
 }
 
-const parseReset = ({ text, settings }: Record<string, unknown>) =>
-  typeof text === "string" ? { text, settings: parseSettings(settings) } : undefined;
-
-const sanitize = ({
-  text,
-  property,
-  settings,
-  backups,
-  passed,
-  lastReset,
-}: Record<string, unknown>): Saved => ({
-  text: typeof text === "string" ? text : null,
-  property: typeof property === "string" ? property : "",
-  settings: parseSettings(settings),
-  backups: Array.isArray(backups) ? backups.filter((code) => typeof code === "string") : [],
-  passed: typeof passed === "string" ? passed : null,
-  lastReset: parseReset(Object(lastReset)),
+const sanitize = (stored: Record<string, unknown>): Saved => ({
+  ...parseVersion(stored),
+  backups: parseBackups(stored),
+  passed: typeof stored.passed === "string" ? stored.passed : null,
 });
 
 const isSame = (a: Saved, b: Saved) => JSON.stringify(a) === JSON.stringify(b);
 
-/** Add the code of `other`, which is about to be replaced, to the backups of `saved`. */
+/** Add `other`, which is about to be replaced, to the backups of `saved`. */
 export function backUp(saved: Saved, other: Saved): Saved {
-  const all = [...saved.backups, ...other.backups, other.text ?? ""];
-  const isLastCopy = (code: string, index: number) => index === all.lastIndexOf(code);
-  const backups = all.filter(isLastCopy).filter((code) => code !== "");
+  const all = [...saved.backups, ...other.backups, parseVersion(other)];
+  const isLastCopy = (version: Version, index: number) =>
+    index === all.findLastIndex((copy) => isSameVersion(copy, version));
+  const backups = all.filter(isLastCopy).filter(hasTyping);
   // Drop from the middle, because both ends matter. The end has the newest backups. The front has
   // the reader's first version, or the code that `restore` in drafts.ts has just replaced.
   const excess = backups.length - MAX_BACKUPS;
@@ -112,8 +86,8 @@ function createSlot(key: string) {
     const other = readChange();
     if (!other) return;
     // Normally the other tab edited the text that this one saved, so its version can replace ours.
-    // If ours was never saved, or storage now has no text, keep ours as a backup.
-    const isLost = !isSaved.peek() || other.text === null;
+    // If ours was never saved, or storage now has nothing that was typed, keep ours as a backup.
+    const isLost = !isSaved.peek() || (other.text === null && !other.property);
     current.value = isLost ? backUp(other, current.peek()) : other;
   }
   return { key, current, isSaved, save, sync };

@@ -12,7 +12,7 @@
 
 import { createStore, isRecord } from "#lab/shared/store.ts";
 import type { Notebook } from "#lab/ui/services.ts";
-import { hasSettings, parseSettings, type Settings } from "./draft_storage.ts";
+import { formatSettings, hasSettings, parseSettings, type Settings } from "./versions.ts";
 
 const METADATA_KEY = "consensus_lab";
 const VERSION = 1;
@@ -40,12 +40,10 @@ const isReadable = (value: unknown): value is Metadata =>
 const isFromLaterRelease = (value: unknown) =>
   isRecord(value) && Number.isInteger(value.version) && value.version > VERSION;
 
-/** Saving a notebook sorts its keys, so their order means nothing. */
-const formatSettings = (answer?: Answer) =>
-  JSON.stringify(Object.entries(answer?.settings ?? {}).sort());
-
 const isSame = (a?: Answer, b?: Answer) =>
-  a?.code === b?.code && a?.property === b?.property && formatSettings(a) === formatSettings(b);
+  a?.code === b?.code &&
+  a?.property === b?.property &&
+  formatSettings(a?.settings) === formatSettings(b?.settings);
 
 /** Return an answer, or nothing if the value is missing or damaged. */
 function parseAnswer(value: unknown): Answer | undefined {

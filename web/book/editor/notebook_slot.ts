@@ -15,7 +15,8 @@ import {
   syncCount,
   type TemplateId,
 } from "./draft_storage.ts";
-import { openAnswers } from "./notebook_answers.ts";
+import { type Answer, openAnswers } from "./notebook_answers.ts";
+import { isSameVersion, parseVersion } from "./versions.ts";
 
 /** Where the code on screen is from. "both" is the notebook's, while the browser's draft differs. */
 export type Origin = "notebook" | "both" | "recovered" | "browser";
@@ -23,6 +24,8 @@ export type Origin = "notebook" | "both" | "recovered" | "browser";
 /** Return whether an editor can keep its code in a notebook. */
 export const canStoreIn = (notebook?: Notebook): notebook is Notebook =>
   !!notebook && !openAnswers(notebook, announceSave).isLocked();
+
+const toVersion = (answer?: Answer) => parseVersion({ ...answer, text: answer?.code });
 
 export function openNotebookSlot(notebook: Notebook, name: string, template: TemplateId) {
   const answers = openAnswers(notebook, announceSave);
@@ -37,10 +40,9 @@ export function openNotebookSlot(notebook: Notebook, name: string, template: Tem
     const draft = browser.current.value;
     const answer = recovered ?? stored;
     if (!answer) return draft;
-    const { code = null, property = "", settings = {} } = answer;
-    let shown = { ...draft, text: code, property, settings };
-    for (const text of [draft.text, stored?.code ?? null])
-      if (text !== shown.text) shown = backUp(shown, { ...shown, text });
+    let shown = { ...draft, ...toVersion(answer) };
+    for (const hidden of [parseVersion(draft), toVersion(stored)])
+      if (!isSameVersion(hidden, shown)) shown = backUp(shown, { ...shown, ...hidden });
     return shown;
   });
   const origin = computed((): Origin => {
@@ -59,7 +61,7 @@ export function openNotebookSlot(notebook: Notebook, name: string, template: Tem
     const changed = { ...current.peek(), ...changes };
     const isEdit = ["text", "property", "settings"].some((field) => field in changes);
     batch(() => {
-      browser.save(changes);
+      browser.save(isEdit ? changed : changes); // The browser's draft may be another version.
       if (isEdit) store(changed.text, changed);
     });
   }
