@@ -1,5 +1,7 @@
 """Browser tests for the protocol playground."""
 
+import re
+
 import pytest
 from playwright.sync_api import expect
 
@@ -8,7 +10,7 @@ from consensus_book.widgets import YourProtocol
 from tests.browser import page_factory, resize
 from tests.e2e.editor import check, download_code, enter_code, get_headline, list_font_sizes, open_playground, restore
 from tests.e2e.harness import open_widget
-from tests.e2e.sharing import encode_link, explore
+from tests.e2e.sharing import encode_link, explore, go_to, press
 
 
 @pytest.fixture(scope="module")
@@ -191,6 +193,35 @@ def test_changing_a_setting_marks_the_result_as_out_of_date(page, harness_url):
     expect(notice).to_have_count(0)
     page.get_by_label("Custom property").fill("never(lambda c: c.crashed)")
     expect(notice).to_be_visible()
+
+
+def test_fork_of_a_result_has_the_property_that_was_checked(show):
+    page = show(YourProtocol(), reduced_motion="reduce")
+    choose(page, "Coordinator")
+    field = page.get_by_label("Custom property")
+    field.fill("never(lambda c: c.decisions, name='mine')")
+    check(page)
+    field.fill("never(")
+    stage = explore(page)
+    go_to(stage, 0)
+    stage.locator(".node").nth(2).dispatch_event("click")
+    press(stage, "Crash")
+    expect(stage.locator("footer")).to_contain_text("C crashes")
+    expect(stage.locator("header")).to_contain_text("mine")
+
+
+def test_mistake_in_the_custom_property_is_shown_at_its_field(show, axe):
+    page = show(YourProtocol(), width=390, height=640)
+    choose(page, "Coordinator")
+    field = page.get_by_label("Custom property")
+    for name in "value", "votes":
+        field.fill(f"never(lambda c: c.{name})")
+        expect(field).to_have_attribute("aria-invalid", "false")
+        check(page)
+        expect(field).to_have_accessible_description(re.compile(f"no attribute '{name}'"))
+        expect(page.locator(".cl-property-error")).to_be_in_viewport()
+        expect(page.locator(".cl-line-error")).to_have_count(0)
+    assert axe(page) == []
 
 
 def test_every_reset_can_be_undone(page, harness_url):

@@ -35,6 +35,7 @@ def handle_with(request: Request, _context: Context) -> Reply:
     code = read_code(request, "code")
     try:
         namespace = target.load(code).namespace
+        properties = target.list_fork_properties(code, request.get("property", ""))
     except SubmissionError as error:
         raise ProtocolError(f"{error.headline}. {error.why}") from None
     protocols = [value for value in namespace.values() if is_protocol(value)]
@@ -43,7 +44,7 @@ def handle_with(request: Request, _context: Context) -> Reply:
     protocols.sort(key=lambda cls: cls.__module__ == namespace["__name__"])
     if system := target.find_system(code):  # Its classes may have no global name.
         protocols += [split_arguments(cls)[0] for cls in system.classes]
-    return dispatch(nested, Context(protocols, target.list_fork_properties(code)))
+    return dispatch(nested, Context(protocols, properties))
 
 
 def find_target(name: str) -> Target:

@@ -41,6 +41,53 @@ def test_fork_has_the_system_and_the_properties_of_the_code():
     assert {"Atomic", "Finishes"} <= {prop["name"] for prop in scene["properties"]}
 
 
+def test_fork_checks_the_custom_property():
+    editor = {"exercise": "playground", "code": COORDINATOR}
+    editor["property"] = "never(lambda c: c[0].decided == 'red', name='mine'), sometimes(lambda c: c.decisions)"
+    run = get_main_scene(check_code(**editor)["stage"]["entries"][0])["run"]
+    fork = {"type": "extend", "run": run, "at": 0, "event": {"kind": "propose", "node": 0, "value": "red"}}
+    scene = handle_request({"type": "with", **editor, "request": fork})["scene"]
+    assert [prop["name"] for prop in scene["properties"]] == ["Agreement", "Validity", "Termination", "mine"]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "never(lambda c: c.value)",
+        "sometimes(lambda c: c.decisions and c.value)",
+        "never(lambda c: c[9].decided)",
+        "never(lambda c: exit())",
+        "never(lambda a, b: a == b)",
+        "always(abs)",
+        "always(lambda c: (node for node in c))",
+        "never(lambda c: c.crashed), never(lambda c: c.crashed)",
+        "never(",
+        "never(3)",
+        "3",
+    ],
+)
+def test_mistake_in_the_custom_property_is_reported_there(text):
+    result = check(COORDINATOR, property=text)
+    assert (result["headline"], result["line"], result["is_in_property"]) == ("Error in Custom property", None, True)
+
+
+@pytest.mark.parametrize(
+    ("ending", "text"),
+    [
+        ("def is_bad(c): return c.value", "never(lambda c: is_bad(c))"),
+        ("properties = [never(lambda c: c.value)]", "never(lambda c: c.crashed)"),
+    ],
+)
+def test_mistake_in_the_code_keeps_its_line_beside_a_custom_property(ending, text):
+    result = check(COORDINATOR + ending, property=text)
+    assert result["line"] == COORDINATOR.count("\n") + 1 and "is_in_property" not in result
+
+
+def test_property_says_that_the_search_ran_out_of_time():
+    result = check(read_template("paxos"), system={"n": 5, "timeouts": 3}, seconds=1e-6)
+    assert "search incomplete: out of time; choose fewer nodes or faults" in result["lines"][0][1]
+
+
 def test_system_may_use_a_protocol_that_the_code_does_not_define():
     result = check(
         IMPORTS + "from consensus_lab import protocols\nsystem = System(protocols.MajorityVote, 2, {0: 1, 1: 2})"

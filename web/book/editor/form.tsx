@@ -1,8 +1,9 @@
 /* The settings above the editor: the template, a custom property and the system to check. */
 
-import { useLayoutEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { createId } from "#lab/shared/values.ts";
 import { Select } from "#lab/ui/controls.tsx";
-import { NO_SCROLL } from "#lab/ui/hooks.ts";
+import { findFocused, NO_SCROLL } from "#lab/ui/hooks.ts";
 import { Text } from "#lab/ui/text.tsx";
 import { isEdited } from "./drafts.ts";
 import type { ModelProps } from "./model.ts";
@@ -14,7 +15,6 @@ import { readInput } from "./spaces.ts";
 export function TemplateForm({ model }: ModelProps) {
   const { name, templates, original, example } = model.payload;
   const template = model.template.value;
-  const draft = model.draft.value;
   const menu = useRef<HTMLSelectElement>(null);
   useLayoutEffect(() => {
     if (original) menu.current!.focus(NO_SCROLL); // A listing's dialog has just opened.
@@ -33,31 +33,57 @@ export function TemplateForm({ model }: ModelProps) {
           onChange={model.choose}
         />
       </label>
-      {example && (
-        <label>
-          <Text>Custom property</Text>
-          <input
-            type="text"
-            spellcheck={false}
-            autocapitalize="off"
-            autocomplete="off"
-            placeholder={example}
-            value={draft.property.value}
-            onInput={(event) => draft.setProperty(readInput(event.currentTarget, event))}
-            onKeyDown={(event) => {
-              if (event.key !== "Enter") return;
-              event.preventDefault();
-              model.check();
-            }}
-          />
-        </label>
-      )}
+      {example && <PropertyField model={model} />}
       {template.about && (
         <p class="cl-about">
           <Text>{template.about}</Text>
         </p>
       )}
     </div>
+  );
+}
+
+/** The custom property, and the mistake that the last check found in it. */
+function PropertyField({ model }: ModelProps) {
+  const draft = model.draft.value;
+  const checked = model.checked.value;
+  const isCurrent = checked?.property === draft.property.value && !model.hasNewCode.value;
+  const error = isCurrent && checked.is_in_property ? checked.why : undefined;
+  const errorId = useMemo(createId, []);
+  const field = useRef<HTMLInputElement>(null);
+  useLayoutEffect(() => {
+    const isWaiting = findFocused(field.current!.closest(".cl-task"));
+    if (error && isWaiting) field.current!.scrollIntoView({ block: "nearest" });
+  }, [checked]);
+  function checkOnEnter(event: KeyboardEvent) {
+    if (event.key !== "Enter") return;
+    event.preventDefault();
+    model.check();
+  }
+  return (
+    <>
+      <label>
+        <Text>Custom property</Text>
+        <input
+          ref={field}
+          type="text"
+          spellcheck={false}
+          autocapitalize="off"
+          autocomplete="off"
+          placeholder={model.payload.example}
+          value={draft.property.value}
+          aria-invalid={!!error}
+          aria-describedby={error && errorId}
+          onInput={(event) => draft.setProperty(readInput(event.currentTarget, event))}
+          onKeyDown={checkOnEnter}
+        />
+      </label>
+      {error && (
+        <p id={errorId} class="cl-property-error">
+          <Text>{error}</Text>
+        </p>
+      )}
+    </>
   );
 }
 

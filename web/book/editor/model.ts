@@ -33,7 +33,13 @@ type Mode = keyof typeof MODE_LABELS;
 const EXERCISE_SECONDS = 30; // A correct solution must pass on slow machines too.
 
 /** A result, and the code and settings that it is for. */
-export type Checked = CheckResult & { code: string; settings?: string; isSuggested?: boolean };
+export interface Checked extends CheckResult {
+  code: string;
+  /** The playground's custom property. */
+  property?: string;
+  settings?: string;
+  isSuggested?: boolean;
+}
 /** Step k of one of a result's runs. */
 type Position = { checked: Checked; run: Run; k: number };
 type Model = ReturnType<typeof createModel>;
@@ -155,7 +161,8 @@ export function createModel(
     check(mode: Mode = "check") {
       draft.value.storeInNotebook();
       const request = createRequest(mode);
-      const subject = { code: request.code, settings: settings.value };
+      const property = draft.value.property.value;
+      const subject = { code: request.code, property, settings: settings.value };
       // The request is its own task key, so pressing Check again for the same code does nothing.
       const key = JSON.stringify(request);
       tasks.run(key, "check your code", async (ask) => {

@@ -70,6 +70,8 @@ export interface CheckResult {
   why: string;
   /** The line of the reader's code at which an error happened. */
   line?: number | null;
+  /** Whether the error is in the playground's custom property instead. */
+  is_in_property?: boolean;
   /** One for each requirement that was checked. */
   lines?: [status: Status, text: string][];
   can_resume?: boolean;

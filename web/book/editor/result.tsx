@@ -36,7 +36,8 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
   useEffect(() => {
     // Show a new result only to a reader who is still here, waiting for it.
     const isWaiting = findFocused(element.current!.closest(".cl-task")) && !isStale;
-    if (!isWaiting || checked.line) return; // For an error, the editor scrolls to its line instead.
+    // For an error, the editor scrolls to its line or its field instead.
+    if (!isWaiting || checked.line || checked.is_in_property) return;
     // The figure has its height by the next frame.
     requestAnimationFrame(() => {
       if (!element.current) return;

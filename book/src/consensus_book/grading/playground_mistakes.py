@@ -31,7 +31,7 @@ def blame_properties(properties: Sequence[Property]) -> Generator[None]:
         if not names or not is_grader_error(error, lambda _field: True):
             raise
         why = f"The condition of {quote_property(names[0])} failed with {format_error(error.__cause__ or error)}."
-        raise SubmissionError(f"{why} {CONDITION_ADVICE}") from None
+        raise SubmissionError(f"{why} {CONDITION_ADVICE}") from error
 
 
 def explain_missing_propose(outcome: Outcome, system: System) -> Outcome:

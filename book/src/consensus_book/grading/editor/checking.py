@@ -12,6 +12,7 @@ from typing import NamedTuple
 from consensus_book.grading.editor.check_result import encode_error, encode_outcome
 from consensus_book.grading.editor.payload import CheckReply, ProgressReply
 from consensus_book.grading.editor.targets import Submission, Target
+from consensus_book.grading.editor.user_property import PropertyError, is_property_error
 from consensus_book.grading.grader import Grader
 from consensus_book.grading.playground import case_from_settings
 from consensus_book.grading.submission import (
@@ -89,12 +90,14 @@ def check_code(target: Target, request: CheckRequest) -> CheckReply | ProgressRe
     output = ""
     protocol = None
     system = None
+    typed = ()
     try:
         # Even a resumed check loads its code, because its replays need the source.
         output = target.load(submission.code).output
         system = target.find_system(submission.code)
         if system is None:
             protocol = target.find_protocol(submission)
+        typed = target.parse_custom_properties(submission.code, submission.custom_property)
         if paused and request.resume:
             grader, steps = paused
         else:
@@ -112,15 +115,17 @@ def check_code(target: Target, request: CheckRequest) -> CheckReply | ProgressRe
         if outcome.can_resume:
             _paused[key] = _PausedCheck(grader, None)
         result = encode_outcome(outcome, target.has_fixed_cards)
-    except SubmissionError as error:
-        result = encode_error(error)
-        output = output or error.output
     except KeyboardInterrupt:  # the reader interrupted the kernel
         raise ProtocolError("the check was interrupted") from None
     except BaseException as error:  # user code can raise anything, including SystemExit
-        if is_grader_error(error, target.requires_field):
+        if isinstance(error, SubmissionError):
+            mistake = error
+        elif is_grader_error(error, target.requires_field):
             raise ProtocolError(describe_grader_error(error)) from None
-        result = encode_error(to_submission_error(error, submission.code or ""))
+        else:
+            mistake = to_submission_error(error, submission.code or "")
+        result = encode_error(PropertyError(mistake.why) if is_property_error(error, typed) else mistake)
+        output = output or mistake.output
     if output:  # What a handler prints is in its step's caption.
         result["output"] = output
     if protocol:

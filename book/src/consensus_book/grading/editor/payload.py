@@ -39,6 +39,7 @@ class CheckResult(TypedDict):
     headline: str
     why: str
     line: int | None
+    is_in_property: NotRequired[bool]  # whether the error is in the playground's custom property instead
     hint: NotRequired[str]
     lines: NotRequired[list[tuple[Status, str]]]
     can_resume: NotRequired[bool]
