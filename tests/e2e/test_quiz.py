@@ -1,7 +1,11 @@
 """Browser test for the Quiz widget."""
 
+import pytest
+from playwright.sync_api import expect
+
 from consensus_book.chapters.posttest import POSTTEST
-from consensus_book.widgets import Quiz
+from consensus_book.widgets import Predict, Quiz
+from tests.e2e.harness import open_widget
 
 
 def test_complete_quiz_by_keyboard_across_reload(show, axe):
@@ -35,6 +39,38 @@ def test_answer_changes_no_other_in_storage(show):
         page.locator("[data-choice]").first.click()
         page.get_by_role("button", name="Next").click()
         assert set(page.evaluate("JSON.parse(localStorage.getItem('consensus-lab quiz'))")) == {question.name, *other}
+
+
+@pytest.mark.parametrize("misses_events", [False, True])
+def test_older_tab_shows_a_finished_quiz_and_leaves_it_alone(page, harness_url, misses_events):
+    if misses_events:
+        page.add_init_script("addEventListener('storage', event => event.stopImmediatePropagation())")
+    newer = page.context.new_page()
+    for tab in page, newer:
+        open_widget(tab, Quiz(), harness_url, request="null")
+        tab.get_by_role("button", name="Begin").click()
+    for question in POSTTEST:
+        newer.get_by_role("button", name=question.answer, exact=True).click()
+        newer.locator("[data-do=next]").click()
+    if misses_events:
+        page.get_by_role("button", name="I don’t know.").click()
+    expect(page.locator(".cl-feedback")).to_have_text("10 of 10 right.")
+    newer.reload()
+    expect(newer.locator(".cl-feedback")).to_have_text("10 of 10 right.")
+    page.get_by_role("button", name="Delete my answers").click()
+    page.get_by_role("button", name="Really delete them?").click()
+    expect(newer.get_by_role("button", name="Begin")).to_be_visible()
+
+
+def test_older_tab_shows_a_prediction(page, harness_url):
+    newer = page.context.new_page()
+    for tab in page, newer:
+        open_widget(tab, Predict("any-rule"), harness_url, request="null")
+    for index in 0, 1:
+        newer.locator("[data-choice]").nth(index).click()
+        expect(page.locator("[data-choice]").nth(index).locator(".cl-feedback")).to_be_visible()
+        newer.get_by_role("button", name="Ask me again").click()
+        expect(page.locator(".cl-feedback")).to_have_count(0)
 
 
 def press(page, text):

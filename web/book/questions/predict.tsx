@@ -7,34 +7,26 @@ import { Icon } from "#lab/ui/icons.tsx";
 import { Announcement } from "#lab/ui/live_region.tsx";
 import type { WidgetProps } from "#lab/ui/mount.tsx";
 import { Text } from "#lab/ui/text.tsx";
-import { openAnswerStore } from "./answers.ts";
+import { useAnswers } from "./answers.ts";
 import { Choices, getFeedback } from "./choices.tsx";
 import { Feedback, grade } from "./feedback.tsx";
 import type { PredictPayload } from "./payload.ts";
 import { SelectionField } from "./selection.tsx";
-
-const store = openAnswerStore("predictions");
 
 export function Predict({ payload }: WidgetProps<PredictPayload>) {
   const { name, prompt, choices, selection } = payload;
   const box = useRef<HTMLElement>(null);
   const result = useRef<HTMLDivElement>(null);
   const afterRender = useAfterRender();
-  const [guess, setGuess] = useState<number | null>(() => store.read()[name]?.answer ?? null);
-  const [expanded, setExpanded] = useState(guess); // the answer whose refutation is open
+  const { answers, save, remove } = useAnswers("predictions", [name]);
+  const guess = name in answers ? answers[name].answer : null;
+  const [expanded, setExpanded] = useState<number | null>(guess); // the answer whose refutation is open
   const isAnswered = guess !== null;
+  useLayoutEffect(() => setExpanded(guess), [guess]);
   useLayoutEffect(() => markAnswered(box.current!, isAnswered), [isAnswered]);
 
-  function save(answer: number | null) {
-    const answers = store.read(); // Other questions write to the store too.
-    if (answer === null) delete answers[name];
-    else answers[name] = { answer, correct: grade(payload, answer).correct };
-    store.write(answers);
-    setGuess(answer);
-    setExpanded(answer);
-  }
   function submit(answer: number) {
-    save(answer);
+    save(name, { answer, correct: grade(payload, answer).correct });
     afterRender(() => {
       result.current?.focus(NO_SCROLL);
       const gradedAnswer = box.current?.querySelector(".cl-feedback")?.parentElement;
@@ -42,7 +34,7 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
     });
   }
   function reset() {
-    save(null);
+    remove(name);
     afterRender(() => {
       box.current?.querySelector("button")?.focus(NO_SCROLL);
       box.current?.querySelector(".cl-name")?.scrollIntoView({ block: "nearest" });
