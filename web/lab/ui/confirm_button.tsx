@@ -1,6 +1,6 @@
 /*
  * The one confirmation, for a button that erases the reader's progress. It asks in a popup beside
- * the button, which takes the focus itself, so neither a double click nor a repeated key confirms.
+ * the button, which takes the focus itself, so a repeated key doesn't confirm.
  */
 
 import { useRef, useState } from "preact/hooks";
@@ -21,10 +21,7 @@ interface Props {
 export function ConfirmButton({ text, warning, confirmation, onConfirm, ...props }: Props) {
   const button = useRef<HTMLButtonElement>(null);
   const [isAsking, setAsking] = useState(false);
-  function confirm(event: MouseEvent) {
-    // A small window may have no room for the popup except under the pointer.
-    const isRepeatedClick = event.detail > 1;
-    if (isRepeatedClick) return;
+  function confirm() {
     setAsking(false);
     onConfirm();
   }

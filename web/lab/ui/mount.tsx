@@ -9,6 +9,7 @@
 import { type ComponentChildren, type ComponentType, createRef, type Ref, render } from "preact";
 import { useErrorBoundary } from "preact/hooks";
 import type { Run } from "../scene/run.ts";
+import { guardDoubleClicks } from "./double_clicks.ts";
 import { UsedContext, watchUse } from "./live_region.tsx";
 import { stopWidgetKey } from "./notebooks.ts";
 import { type Services, ServicesContext } from "./services.ts";
@@ -91,6 +92,7 @@ export const createMount =
     element.classList.add("cl-stage", `cl-${kind}`);
     element.translate = false; // See text.tsx.
     element.addEventListener("keydown", stopWidgetKey);
+    guardDoubleClicks();
     element.replaceChildren();
     render(
       <ServicesContext.Provider value={services}>
