@@ -77,6 +77,33 @@ def test_changed_run_outlasts_its_kernel_but_not_a_rerun(jupyter):
             assert list_saved_steps(save_output(page, path, 2)) == list_saved_steps(original)
 
 
+def test_each_output_of_one_figure_is_saved_as_it_appears(jupyter):
+    page = jupyter
+    path = create_notebook(page, "figure = Figure(vote(5))\nfigure", new_code_cell("print(1)\ndisplay(figure, figure)"))
+    run(page)
+
+    def list_crashes():
+        save(page)
+        outputs = [output for cell in read_file(page, path).cells[1:] for output in cell.outputs if "data" in output]
+        return ["".join(set(re.findall(r"(\w) crashes", output.data["text/html"]))) for output in outputs]
+
+    def find_figure(index):
+        page.evaluate(f"{NOTEBOOK}.content.scrollToItem({min(index + 1, 2)}, 'center')")
+        return page.locator(".cl-fig").nth(index)
+
+    for nodes in ["C", "D", ""], ["", "E", "B"]:
+        changed = {index: node for index, node in enumerate(nodes) if node}
+        for index, node in changed.items():
+            figure = find_figure(index)
+            figure.locator(".cl-moments > ol li").first.click()
+            crash(figure, node)
+            expect(figure.locator(".cl-moments > ol")).to_contain_text(f"{node} crashes")
+        assert list_crashes() == nodes and len(set(read_pictures(page, path))) == 3
+        for index in changed:
+            find_figure(index).get_by_role("button", name="Back to the original run").click()
+        assert list_crashes() == ["", "", ""]
+
+
 def test_experiment_stage_and_comparison_are_saved_as_changed(jupyter):
     page = jupyter
     comparison = "Figure({'One': vote(3), 'Two': vote(3)}, moments=[('start', 'Go.'), ('end', 'Done.')])"
