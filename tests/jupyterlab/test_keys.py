@@ -45,6 +45,20 @@ def test_typing_in_a_widget_runs_no_command(page):
     assert page.evaluate("commands") == ["runmenu:run"]
 
 
+def test_typing_after_a_click_beside_a_sliders_handle_runs_no_command(page):
+    create_notebook(page, "Experiment(lambda nodes: {'Majority': nodes // 2 + 1}, nodes=[3, 5, 7])")
+    run(page, ".noUi-handle")
+    page.evaluate(RECORD_COMMANDS)
+    for selector, x in (".noUi-base", 90), (".widget-label", 5), (".widget-html-content", 5), (".noUi-base", 5):
+        page.locator(".jp-InputPrompt:visible").last.click()
+        page.locator(f".widget-vbox {selector}:visible").first.click(position={"x": x, "y": 2})
+        for key in KEYS:
+            page.keyboard.press(key)
+    page.keyboard.press("Shift+Enter")
+    wait_until(page, "commands.length")
+    assert page.evaluate("commands") == ["runmenu:run"]
+
+
 def test_propose_puts_the_focus_in_its_field(page):
     create_notebook(page, "Figure(simulate(System(MajorityVote, 3, {0: 'red'})).rewind(1))")
     run(page)

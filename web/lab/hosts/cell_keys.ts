@@ -21,8 +21,8 @@ function isCellKey({ key, ctrlKey, metaKey, shiftKey, altKey }: KeyboardEvent) {
   return key === "Backspace" || (shiftKey && CELL_KEYS_WITH_CTRL_SHIFT.test(key));
 }
 
-/** Guard the keys that are pressed within an element. Return a function that stops. */
-export function guardCellKeys(getContainer: () => Element | null) {
+/** Guard the keys that are pressed within an element, or after a click in it. Return a function that stops. */
+export function guardCellKeys(getContainer: () => HTMLElement | null) {
   let marked: Element | undefined;
   function onKeyDown(event: KeyboardEvent) {
     marked?.removeAttribute(SUPPRESS);
@@ -34,6 +34,16 @@ export function guardCellKeys(getContainer: () => Element | null) {
     marked = target;
     marked.setAttribute(SUPPRESS, "");
   }
-  addEventListener("keydown", onKeyDown, true);
-  return () => removeEventListener("keydown", onKeyDown, true);
+  /** The cell would get the focus from a press on a slider's track or, in Safari, on a button. */
+  function onPointerDown({ target }: PointerEvent) {
+    const container = getContainer();
+    if (!container?.closest(".jp-Cell") || !container.contains(target as Node)) return;
+    container.tabIndex = -1;
+    container.style.outline = "none";
+  }
+  const listeners = new AbortController();
+  const options = { capture: true, signal: listeners.signal };
+  addEventListener("keydown", onKeyDown, options);
+  addEventListener("pointerdown", onPointerDown, options);
+  return () => listeners.abort();
 }
