@@ -10,7 +10,7 @@ from consensus_book.widgets import YourProtocol
 from tests.browser import page_factory, resize
 from tests.e2e.editor import check, download_code, enter_code, get_headline, list_font_sizes, open_playground, restore
 from tests.e2e.harness import open_widget
-from tests.e2e.sharing import encode_link, explore, go_to, press
+from tests.e2e.sharing import encode_link, explore, simulate_branch
 
 
 @pytest.fixture(scope="module")
@@ -199,15 +199,11 @@ def test_fork_of_a_result_has_the_property_that_was_checked(show):
     page = show(YourProtocol(), reduced_motion="reduce")
     choose(page, "Coordinator")
     field = page.get_by_label("Custom property")
-    field.fill("never(lambda c: c.decisions, name='mine')")
+    field.fill("never(lambda c: c.decisions)")
     check(page)
     field.fill("never(")
-    stage = explore(page)
-    go_to(stage, 0)
-    stage.locator(".node").nth(2).dispatch_event("click")
-    press(stage, "Crash")
-    expect(stage.locator("footer")).to_contain_text("C crashes")
-    expect(stage.locator("header")).to_contain_text("mine")
+    simulate_branch(explore(page))
+    assert page.evaluate("requests.findLast(({ type }) => type === 'with').property") == "never(lambda c: c.decisions)"
 
 
 def test_mistake_in_the_custom_property_is_shown_at_its_field(show, axe):
