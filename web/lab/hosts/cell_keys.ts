@@ -34,8 +34,11 @@ export function guardCellKeys(getContainer: () => HTMLElement | null) {
     marked = target;
     marked.setAttribute(SUPPRESS, "");
   }
-  /** The cell would get the focus from a press on a slider's track or, in Safari, on a button. */
-  function onPointerDown({ target }: PointerEvent) {
+  /**
+   * Let the container take the focus that the cell would get: from a control that is removed, or
+   * from a press on a slider's track or, in Safari, on a button.
+   */
+  function catchFocus({ target }: Event) {
     const container = getContainer();
     if (!container?.closest(".jp-Cell") || !container.contains(target as Node)) return;
     container.tabIndex = -1;
@@ -44,6 +47,6 @@ export function guardCellKeys(getContainer: () => HTMLElement | null) {
   const listeners = new AbortController();
   const options = { capture: true, signal: listeners.signal };
   addEventListener("keydown", onKeyDown, options);
-  addEventListener("pointerdown", onPointerDown, options);
+  for (const type of ["pointerdown", "keydown"]) addEventListener(type, catchFocus, options);
   return () => listeners.abort();
 }
