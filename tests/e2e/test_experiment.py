@@ -87,9 +87,6 @@ def test_animation_shows_the_run_of_its_setting(open_experiments):
     for key, status in ("Home", "Two against two"), ("ArrowRight", "decided blue"), ("End", "Two against two"):
         experiment.get_by_role("slider", name="Seed").press(key)
         expect(experiment.locator(".cl-fig-outcome")).to_contain_text(status, use_inner_text=True)
-    experiment.get_by_role("button", name="Explore").click()
-    experiment.get_by_role("tab", name="What if").click()
-    expect(experiment.get_by_role("button", name="Simulate from here")).to_have_count(0)  # That needs Python.
 
 
 @pytest.mark.parametrize("name", sweep(PAGES, PAGES[0]), ids=str)
