@@ -192,3 +192,25 @@ def test_tie_goes_the_same_way_in_every_python():
             subprocess.check_output([sys.executable, "-c", SCRIPT], env=environment).split() == b"blue red blue".split()
         )
     assert run_in_pyodide(SCRIPT).split() == ["blue", "red", "blue"]
+
+
+@pytest.mark.parametrize("leader", [0, 1])
+def test_method_gives_a_property_the_answer_that_it_gave_its_node(leader):
+    class Leader(Node):
+        votes: list = []
+        winner: object = None
+
+        def count(self):
+            return most_common(self.votes)
+
+        def propose(self, votes):
+            self.votes = list(votes)
+            self.winner = self.count()
+
+        def receive(self, sender, message):
+            pass
+
+    same = always(lambda c: not c[leader].votes or c[leader].winner == c[leader].count(), "Same")
+    system = System(Leader, 2, {leader: tuple("abcdefghijklmnop")})  # Hash order is unlikely to pick the same one.
+    assert explore(system, properties=[same]).results["Same"].status == "holds"
+    assert not simulate(system).check([same])

@@ -16,15 +16,18 @@ The sets in fields and messages need none of this, because they iterate in sorte
 
 import builtins
 import operator
+import sys
 from collections.abc import Callable, Iterable
 from dataclasses import fields, is_dataclass
 from datetime import date, time
 from enum import Enum
 from functools import partial
+from traceback import walk_stack
 from types import FunctionType
 from typing import Any
 
 from consensus_lab.model.introspection.source import is_written_by_dataclass, list_identity_tests, list_keyed_calls
+from consensus_lab.model.node import Node
 from consensus_lab.model.values import Value
 from consensus_lab.model.values.ordering import get_trial, sort_canonically
 from consensus_lab.model.values.snapshots import MessageBase
@@ -65,9 +68,11 @@ class _StandIn:
         if trial is None:
             return forward
         backward = call(reversed(items))
-        if forward is not backward and forward != backward:
-            trial.has_broken_tie = True
-        return backward if trial.reverses_sets else forward
+        if forward is backward or forward == backward:
+            return forward
+        trial.has_broken_tie = True
+        reverses_sets = _is_called_by_odd_node() if trial.is_for_property else trial.reverses_sets
+        return backward if reverses_sets else forward
 
 
 STAND_INS = {name: _StandIn(original) for name, original in ORIGINALS.items()}
@@ -98,6 +103,15 @@ def _call_with(
         _active_calls -= 1
         if not _active_calls:
             namespace |= ORIGINALS
+
+
+def _is_called_by_odd_node() -> bool:
+    """Return whether a method of a node with an odd ID is running. It must answer a property as it does a handler."""
+    for frame, _ in walk_stack(sys._getframe()):  # pyright: ignore[reportPrivateUsage]
+        caller = frame.f_locals.get("self")
+        if isinstance(caller, Node):
+            return caller.id % 2 == 1
+    return False
 
 
 def _has_varying_hash(value: Value) -> bool:

@@ -133,6 +133,7 @@ def test_restart_caption_names_the_lost_timers():
         ([None], [], "clears read"),
         ([], None, "changes read from [] to None"),
         (None, (), "changes read from None to ()"),
+        ({"a": 1, "b": 2}, {"b": 2, "a": 1}, "changes read"),
         (1, "1", "changes read from 1 to '1'"),
     ],
     ids=repr,
