@@ -54,6 +54,16 @@ for (const [place, create] of Object.entries({ browser: open, notebook: openInNo
       assert.deepEqual([restore(shown), restore(shown), restore(shown)], [a, b, a]);
   });
 
+test("undoing Reset in the code brings back its menus and custom property", () => {
+  const draft = open();
+  paste(draft, "# A");
+  draft.setSettings({ crashes: 1 });
+  draft.setProperty(PROPERTY);
+  draft.reset();
+  paste(draft, "# A");
+  assert.deepEqual(read(draft), ["# A", PROPERTY, { crashes: 1 }]);
+});
+
 test("a custom property for unchanged code comes back after Reset", () => {
   const draft = open();
   draft.setProperty(PROPERTY);
