@@ -92,3 +92,24 @@ def test_every_proposal_that_is_offered_can_be_made():
     assert shown.scene["proposers"] == [2, 3]  # The lock and the storage server take none.
     scene = shown.fork(4, kind="propose", node=3, value="old")
     assert list_captions(scene, 4)[0] == "B proposes old. Nothing changes."
+
+
+@pytest.mark.ci
+def test_repair_of_a_log_is_told():
+    shown = read_figures("05a_raft_rules")["Repairing a log"]
+    at = shown.stops[0]
+    assert any("and discards x=2" in caption for caption in list_captions(shown.fork(at, kind="crash", node=1), at))
+
+
+@pytest.mark.ci
+def test_ballot_that_decides_is_told():
+    shown = read_figures("04_paxos")["Why Paxos is safe"]
+    scene = shown.fork(22, kind="crash", node=4)
+    assert "D hears Promise from A, accepts red, and sends Accept to everyone." in " ".join(list_captions(scene, 22))
+
+
+@pytest.mark.ci
+def test_ending_says_that_a_partition_leaves_no_majority():
+    shown = read_figures("05_replication")["Raft survives a partition"]
+    assert "no side has a majority" in shown.fork(shown.stops[3], kind="crash", node=4)["ending"]
+    assert "no side has a majority" not in shown.fork(shown.stops[3], kind="crash", node=0)["ending"]

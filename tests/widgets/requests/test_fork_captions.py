@@ -132,7 +132,7 @@ def test_unplanned_proposal_can_make_a_random_choice():
 def test_only_a_violation_since_the_move_is_in_the_present_tense(action, at, tense):
     run = Run(System(MajorityVote, 3, crashes=2), [Crash(2)])
     scene = fork(run, at, action, [never(lambda c: c.crashed, "Health")], kind="crash", node=0)
-    assert scene["ending"].startswith(f"“Health” {tense}")
+    assert f"“Health” {tense}" in scene["ending"]
 
 
 def test_run_that_is_simulated_from_step_0_is_a_fork():

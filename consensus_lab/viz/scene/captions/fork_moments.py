@@ -1,14 +1,14 @@
 """Choose the steps at which a reader's fork pauses, and caption them.
 
 A reader makes a move to see what comes of it. So each move starts a *part* of the run, which lasts until the next one,
-and a part is told on its own. Its move is always a moment, and so are any fault or violation, its first decision,
-its first commit, and its first and last election.
+and a part is told on its own. Its move is always a moment, and so are any fault or violation, its first commit,
+its first and last election, and its first decision with the broadcast that led to it.
 
 Any other step has to be *news*, and the first of its kind in the part. Nothing is added to reach a number: a crash
 that changes nothing is followed only by the run's ending.
 """
 
-from collections.abc import Hashable, Iterator
+from collections.abc import Collection, Hashable, Iterator
 from itertools import pairwise
 
 from consensus_lab.viz.scene.captions.key_moments import choose_steps, classify_majorities, narrate_moment
@@ -19,16 +19,17 @@ MAX_MOMENTS_BEFORE_FORK = 4  # unless more steps than that are essential
 MAX_MOMENTS_IN_PART = 6  # likewise; the ending comes on top
 
 
-def choose_fork_moments(scene: Scene, fork: int) -> list[MomentRow]:
+def choose_fork_moments(scene: Scene, fork: int, discards: Collection[int]) -> list[MomentRow]:
     """Return the steps at which to pause, from step 0 on, with their captions.
 
-    The run has its first `fork` steps in common with the one from which it forked.
+    The run has its first `fork` steps in common with the one from which it forked. At the steps in `discards`, a
+    server discards entries of its log.
     """
     last = len(scene["steps"])
     moves = [number for number, step in enumerate(scene["steps"], 1) if "by" in step]
     first = min(fork + 1, last + 1, *moves)
     chosen = {0, *choose_steps(scene, range(1, first), MAX_MOMENTS_BEFORE_FORK)}
-    story = _Story(scene)
+    story = _Story(scene, discards)
     for start, stop in pairwise(sorted({first, *moves, last + 1})):
         chosen.update(story.choose(range(start, stop)))
 
@@ -77,8 +78,9 @@ def _tell_ending(scene: Scene, is_news: bool) -> str:
 class _Story:
     """What is worth telling in each part of one run."""
 
-    def __init__(self, scene: Scene) -> None:
+    def __init__(self, scene: Scene, discards: Collection[int]) -> None:
         self._scene = scene
+        self._discards = discards
         self._steps = dict(enumerate(scene["steps"], 1))
         self._majorities = classify_majorities(scene)
         self._has_log = "logs" in scene
@@ -113,6 +115,16 @@ class _Story:
         decisions = [number for number in part if self._steps[number].get("mark") == "decide"]
         setbacks = [number for number in part if self._is_setback(number, move=part.start)]
         yield from [*commits[:1], *elections[:1], *elections[-1:], *decisions[:1], *setbacks[:1]]
+        if decisions and not self._has_log and (request := self._find_broadcast(decisions[0])) in part:
+            yield request
+
+    def _find_broadcast(self, number: int) -> int:
+        """Return the step whose broadcast led to a reply that step `number` receives, or else that same step."""
+        reply = self._get_message(number)
+        request = self._get_message(reply.sent) if reply and reply.sent else None
+        if not reply or not request or request.sender != reply.receiver or len(self._sent[request.sent]) < 2:
+            return number
+        return request.sent
 
     def _is_election(self, number: int) -> bool:
         before, after = self._get_change(number)
@@ -130,9 +142,11 @@ class _Story:
     def _is_news(self, number: int) -> bool:
         """Return whether a step does more than count a reply, repeat a heartbeat or lose a message."""
         step = self._steps[number]
-        if number in self._majorities or step["kind"] == "propose":
+        if number in self._majorities or number in self._discards or step["kind"] == "propose":
             return True
         if step["kind"] in ("drop", "duplicate"):
+            return False
+        if self._is_outdated(number) and step.get("mark") is None:
             return False
         if "stopped" in step:
             return self._is_refusal_news(number)
@@ -152,7 +166,7 @@ class _Story:
     def _is_refusal_news(self, number: int) -> bool:
         """Return whether a message that is ignored or rejected still asks for something, as a late reply doesn't."""
         message = self._get_message(number)
-        if not message or self._is_superseded(message, number):
+        if not message:
             return False
         if self._has_log:
             return self._steps[number].get("stopped") == "rejected"
@@ -164,16 +178,21 @@ class _Story:
             return cause in ("propose", "start")
         return not self._list_decided(number)
 
-    def _is_superseded(self, message: MessageRow, number: int) -> bool:
-        """Return whether its sender has sent another message of the same type before step `number`."""
-        later = (other for step in range(message.sent + 1, number) for other in self._sent.get(step, ()))
-        return any(other.sender == message.sender and other.label == message.label for other in later)
+    def _is_outdated(self, number: int) -> bool:
+        """Return whether a step delivers a message whose sender has since timed out, and so has moved on."""
+        message = self._get_message(number)
+        if not message:
+            return False
+        later = [self._steps[step] for step in range(message.sent + 1, number)]
+        return any(step["kind"] == "timeout" and step["node"] == message.sender for step in later)
 
     def _classify(self, number: int) -> Hashable:
         """Return a key that is equal for steps that would be told in nearly the same words."""
         step = self._steps[number]
         if self._has_log and number in self._majorities:
             return number  # Every election and commit is news.
+        if number in self._discards or "decision" in step:  # The latter is a node's second.
+            return "change of mind", step["node"]
         if not self._has_log and "effect" in step and "stopped" not in step:
             return step["effect"], self._majorities.get(number)
         message = self._get_message(number)
@@ -184,7 +203,7 @@ class _Story:
     def _rank(self, number: int) -> tuple[bool, bool, int]:
         """Return a key that sorts first what a step achieves, then what a node starts or refuses, then the rest."""
         step = self._steps[number]
-        is_major = number in self._majorities or step.get("mark") == "decide"
+        is_major = number in self._majorities or number in self._discards or step.get("mark") == "decide"
         is_notable = "effect" in step or step["kind"] != "deliver"
         return not is_major, not is_notable, number
 

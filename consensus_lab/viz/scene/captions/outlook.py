@@ -19,7 +19,8 @@ def tell_outlook(view_model: RunViewModel, is_endless: bool) -> Iterator[str]:
     run = view_model.run
     has_log = bool(list_servers(view_model))
     is_finished = not has_log and Termination().is_satisfied(run.last)
-    if not is_finished and (shortage := _describe_shortage(view_model)):
+    shortage = "" if is_finished else _describe_shortage(view_model)
+    if shortage:
         yield shortage
 
     if not is_paused(run) and omit_delivered(run).is_quiescent():
@@ -30,8 +31,9 @@ def tell_outlook(view_model: RunViewModel, is_endless: bool) -> Iterator[str]:
     if not is_paused(run) and run.last.with_messages(arriving).is_quiescent():
         yield "Nothing more can happen while the partition lasts."
         return
-    if not is_finished and any(outage.pairs and outage.end == inf for outage in run.outages):
-        yield "The partition doesn’t heal."
+    if not is_finished and _list_cut_links(run):
+        is_blamed = not shortage and _lacks_majority(view_model)
+        yield "The partition doesn’t heal, and no side has a majority." if is_blamed else "The partition doesn’t heal."
     yield "This can go on forever." if is_endless else "The run goes on."
 
 
@@ -43,13 +45,28 @@ def _describe_shortage(view_model: RunViewModel) -> str:
     noun = "node" if len(servers) == run.system.n else "server"
     if servers and not live:
         return f"Every {noun} is down."
-    if len(live) > len(servers) // 2 or not needs_majority(run.system):
+    if len(live) > len(servers) // 2 or not _lacks_majority(view_model):
         return ""
-    for node in live.intersection(list_servers(view_model)):
-        members = list_members(view_model, len(run), node)
-        if len(live.intersection(members)) > len(members) // 2:
-            return ""
     return f"With {spell(len(live))} of {spell(len(servers))} {noun}s up, there is no majority."
+
+
+def _lacks_majority(view_model: RunViewModel) -> bool:
+    """Return whether the protocol needs a majority, and no live server can reach one."""
+    run = view_model.run
+    live = set(run.system.servers) - run.last.crashed
+    cut_links = _list_cut_links(run)
+    for node in live:
+        has_log = node in list_servers(view_model)
+        members = list_members(view_model, len(run), node) if has_log else run.system.servers
+        reachable = [other for other in members if other in live and (node, other) not in cut_links]
+        if len(reachable) > len(members) // 2:
+            return False
+    return needs_majority(run.system)
+
+
+def _list_cut_links(run: Run) -> list[tuple[int, int]]:
+    """Return the links that are down for good."""
+    return [link for outage in run.outages if outage.end == inf for link in outage.pairs]
 
 
 def _is_held(run: Run, message: MessageRecord) -> bool:
