@@ -34,7 +34,8 @@ def mark_submissions(assignments, submissions, *_):
             if kind == LUCKY:
                 kind = PASS if assignment.exercise.task == "first" else FAIL
             result = {"kind": kind, "headline": "", "why": ""}
-            yield Mark(assignment, submission, result, compute_digest(code), kind != EMPTY, [])
+            digest = compute_digest(code) if submission.file.is_code else ""
+            yield Mark(assignment, submission, result, digest, kind != EMPTY, [])
 
 
 class Course:

@@ -81,12 +81,22 @@ def test_pass_of_an_earlier_version_does_not_count_until_it_is_graded_again(cour
     capsys.readouterr()
     assert course.grade("class") == {"ada": "failed", "bob": "passed", "lars": EARLIER}
     assert course.read_column("passed")["lars"] == "0"
-    assert "grade them again:\n  'late work.zip' --student lars\n\n" in capsys.readouterr().out
+    assert "grade them again:\n  lars: a.py, from 'late work.zip' --student lars\n\n" in capsys.readouterr().out
     assert course.grade("late work.zip", "--student", "lars")["lars"] == "failed"
     assert "again" not in capsys.readouterr().out
 
     course.set_version("first")
     assert set(course.grade("class").values()) == {"passed"}
+
+
+def test_student_whose_file_has_moved_is_named_until_it_is_graded(course, capsys):
+    course.hand_in("class", {"ada/a.py": PASS, "bob/a.py": PASS})
+    (course.folder / "class" / "bob").rename(course.folder / "moved")
+    course.set_version("second")
+    assert course.grade("class")["bob"] == EARLIER
+    assert "grade them again:\n  bob: bob/a.py, from class\n\n" in capsys.readouterr().out
+    assert course.grade("moved", "--student", "bob")["bob"] == "passed"
+    assert "again" not in capsys.readouterr().out
 
 
 def test_module_that_the_exercise_imports_is_part_of_its_version(course):

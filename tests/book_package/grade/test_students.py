@@ -27,7 +27,8 @@ def test_folder_zip_file_and_code_file_are_one_student_in_either_unicode_form(co
         ("a.zip", {"hw/ada/a.py": PASS, "hw/bob/a.py": FAIL, "index.html": ""}, BOTH),
         ("a.zip", {"ada.zip": build_zip({"a.py": PASS}), "bob.zip": build_zip({"a.py": FAIL})}, BOTH),
         ("in", {"ada.py": PASS, "bob.ipynb": FAIL}, BOTH),
-        ("in", {"ada/a.py": PASS, "bob/a.py": FAIL, "homework.ipynb": EMPTY}, BOTH | {"in": "missing"}),
+        ("in", {"ada/a.py": PASS, "bob/a.py": FAIL, "homework.ipynb": FAIL, "handout/kitchen.py": FAIL}, BOTH),
+        ("ada", {"handout/homework.ipynb": PASS, "handout/kitchen.py": EMPTY}, {"ada": "passed"}),
         ("ada", {"cake.py": PASS, "homework.ipynb": EMPTY, "notes.txt": ""}, {"ada": "passed"}),
         ("Bo Li_7_assignsubmission_file", {"a.py": PASS, "b.py": EMPTY}, {"Bo Li": "passed"}),
         (
@@ -68,6 +69,8 @@ def test_moodles_number_may_change_between_assignments(course):
         ("in", {"cake.py": PASS, "util.py": EMPTY}, "move 'cake.py'"),
         ("in", {"cake.py": PASS, "cake (1).py": PASS}, "move 'cake"),
         ("in", {"homework/ada.py": PASS, "homework/bob.py": PASS}, "move 'homework'"),
+        ("gus/handout", {"homework.ipynb": PASS}, "needs a name"),
+        ("late", {"cake.py": PASS}, "needs a name"),
         ("gus/homework", {"cake.py": PASS}, "needs a name"),
     ],
 )
@@ -84,7 +87,46 @@ def test_one_path_can_hold_each_students_work_in_turn(course):
     assert course.hand_in("hw.zip", {"cake.py": FAIL}, "--student", "bob") == BOTH
 
 
-@pytest.mark.parametrize("path", ["ada.py", "ada/cake.py", "ada/cake (1).py", "ada/Homework.ipynb"])
+@pytest.mark.parametrize(("path", "student"), [("ada/cake.py", "ada"), ("cy.py", "cy")])
+def test_student_option_holds_for_one_command(course, path, student):
+    course.hand_in("Downloads", {"cake.py": FAIL}, "--student", "dee")
+    course.write("Downloads", {path: PASS})
+    assert course.grade(f"Downloads/{path}") == {"dee": "failed", student: "passed"}
+
+
+@pytest.mark.parametrize("order", [("in", "in/late"), ("in/late", "in")])
+def test_late_folder_inside_a_class_is_no_student(course, order):
+    course.write("in", {"ada/a.py": FAIL, "bob/a.py": FAIL, "late/ada/a.py": PASS, "late/bob/a.py": FAIL})
+    for source in order:
+        cells = course.grade(source)
+    assert cells == BOTH
+
+
+def test_class_inside_a_graded_folder_is_refused(course):
+    course.hand_in("in", {"ada/a.py": FAIL, "bob/a.py": FAIL})
+    with pytest.raises(UsageError, match="--student NAME. For a class, move it out of in$"):
+        course.hand_in("in/tardy", {"ada/a.py": PASS, "bob/a.py": FAIL})
+
+
+def test_files_that_count_for_nothing_are_named(course, capsys):
+    course.write("in", {"ada/a.py": PASS, "bob/a.rar": "", "ned.tar.gz": "", "cake.py": FAIL})
+    assert course.grade("in", exercises="mine.py:cake,mine.py:pie") == {"ada": "passed", "bob": "missing"}
+    assert "folder:\n  bob/a.rar\n  cake.py\n  ned.tar.gz\n\n" in capsys.readouterr().out
+    assert not list(course.folder.rglob("*.html"))
+
+
+@pytest.mark.parametrize(
+    "path",
+    [
+        "ada.py",
+        "ada/cake.py",
+        "ada/cake (1).py",
+        "ada/Homework.ipynb",
+        "ada/homework-Copy1.ipynb",
+        "ada/Untitled2.ipynb",
+        "ada/kitchen.py",
+    ],
+)
 def test_lone_file_belongs_to_its_own_name_or_its_folders(course, path):
     course.hand_in("class", {"ada/a.py": FAIL})
     course.write("late", {path: PASS})
@@ -92,11 +134,10 @@ def test_lone_file_belongs_to_its_own_name_or_its_folders(course, path):
 
 
 @pytest.mark.parametrize("path", ["in/ada", "in/ada/src", "in/ada/src/answer.py"])
-@pytest.mark.parametrize(("options", "student"), [([], "ada"), (["--student", "gus"], "gus")])
-def test_path_in_a_graded_folder_is_part_of_it(course, path, options, student):
-    course.hand_in("in", {"ada/src/answer.py": FAIL}, *options)
+def test_path_in_a_graded_folder_is_part_of_it(course, path):
+    course.hand_in("in", {"ada/src/answer.py": FAIL})
     course.write("in", {"ada/src/answer.py": PASS, "bob.py": PASS})
-    assert course.grade(path) == {student: "passed"}
+    assert course.grade(path) == {"ada": "passed"}
     assert {row["file"] for row in read_records(course.table)} == {"ada/src/answer.py"}
 
 

@@ -62,6 +62,23 @@ def test_marks_stay_with_a_student_whose_name_a_spreadsheet_rewrites(course, has
     assert course.read_column("marks") == {name: name for name in rewritten}
 
 
+@pytest.mark.parametrize("heading", ["pie", " Pie"])
+def test_teachers_column_with_a_new_exercises_name_is_refused(course, heading):
+    course.hand_in("in", {"ada.py": PASS})
+    write_records(course.gradebook, [row | {heading: "7/10"} for row in read_records(course.gradebook)])
+    with pytest.raises(UsageError, match="rename that column"):
+        course.grade("in", exercises="mine.py:pie", marker=None)
+    course.grade("in")
+    assert course.read_column(heading) == {"ada": "7/10"}
+
+
+def test_column_of_a_command_that_saved_no_grade_is_used_again(course):
+    course.hand_in("in", {"ada.py": PASS})
+    course.grade("in", exercises="mine.py:pie", marker=lambda *_: (mark for mark in ()))
+    course.grade("in", exercises="mine.py:pie")
+    assert course.read_column("pie") == {"ada": "passed"}
+
+
 def test_verdicts_and_headings_are_read_in_any_case(course):
     course.hand_in("in", {"ada.py": PASS, "bob.py": FAIL})
     rows = [row | {"verdict": row["verdict"].upper(), "is_attempt": "Yes"} for row in read_records(course.table)]

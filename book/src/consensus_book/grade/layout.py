@@ -9,7 +9,7 @@ from typing import NamedTuple
 from filelock import FileLock, Timeout
 
 from consensus_book.grade.grades import GRADES_FILE, GradeTable
-from consensus_book.grade.results import UsageError
+from consensus_book.grade.results import VERDICTS, UsageError
 from consensus_book.grade.tables import read_table
 
 GRADEBOOK_FILE = "gradebook.csv"
@@ -40,7 +40,14 @@ def claim_layout(output: Path | None, exercises: Sequence[str], cleanup: ExitSta
     _claim(root, cleanup)
     folders = _find_tables(root)
     is_alone = root == output and len(exercises) == 1 and all(folder == root for folder in folders.values())
+    rows = read_table(root / GRADEBOOK_FILE, [STUDENT], exercises).rows
     for name in exercises:
+        # A command that was stopped before its first grade leaves a column that has no table, and only "not graded".
+        if name not in folders and any(row.get(name, "") not in ("", VERDICTS["not_graded"]) for row in rows):
+            raise UsageError(
+                f"{name} needs a column of its own, but {root / GRADEBOOK_FILE} has one with that heading, whose cells "
+                f"would be lost; rename that column, for example to '{name} mark', and grade again"
+            )
         folders.setdefault(name, root if is_alone else root / name)
     for folder in sorted({folders[name] for name in exercises} - {root}):
         _claim(folder, cleanup)

@@ -9,7 +9,8 @@ from unicodedata import normalize
 from consensus_book.grade.results import UsageError
 from consensus_book.grade.tables import to_cell
 
-HANDOUTS = ("challenges", "homework")  # the notebooks that the book and its teaching guide have students hand in
+# The names that the book and its teaching guide give to files and folders.
+GUIDE_NAMES = ("challenges", "handout", "homework", "hw", "kitchen", "late", "submissions")
 SUFFIX = re.compile(r"\.(zip|(py|ipynb)(\.txt|\.json)?)$", re.IGNORECASE)  # A browser may add the second one.
 NOT_TEXT = re.compile(r"[\x00-\x1f\x7f-\x9f\ud800-\udfff\ufffd]")  # what is left of bytes in another encoding
 # The names in the exports of Moodle, Blackboard and Canvas. If in doubt, `name` takes too much, and not too little.
@@ -52,9 +53,12 @@ def require_text(name: str) -> str:
 
 
 def is_anonymous(name: str, exercises: Collection[str]) -> bool:
-    """Return whether every student's file may have a name. Browsers add a number to downloads with the same one."""
-    stem = re.sub(r" ?\(\d+\)$", "", SUFFIX.sub("", name))
-    return stem.lower() in {each.lower() for each in (*exercises, *HANDOUTS)}
+    """Return whether anyone's file or folder may have a name, so that it names no student.
+
+    Jupyter calls a new one Untitled. It adds -Copy1 to a name that is taken, and a browser adds (1).
+    """
+    stems = "|".join([*map(re.escape, exercises), *GUIDE_NAMES, r"untitled( folder)? ?\d*"])
+    return bool(re.fullmatch(rf"({stems})( ?\(\d+\)|-copy\d+)*", SUFFIX.sub("", name), re.IGNORECASE))
 
 
 def find_wrapper(paths: Collection[PurePosixPath], exercises: Collection[str]) -> PurePosixPath | None:

@@ -6,7 +6,7 @@ its top, or one student's work. A source that may be either is refused.
 
 import shlex
 from collections import defaultdict
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 from contextlib import ExitStack
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
@@ -15,6 +15,8 @@ from consensus_book.grade.files import Entry, describe_file, is_collection, list
 from consensus_book.grade.results import UsageError
 from consensus_book.grade.students import SUFFIX, find_wrapper, is_anonymous, match_site, name_students, require_text
 from consensus_book.grade.tables import to_cell
+
+UNCLEAR = "must clearly be a class or a student, but may be either. For a student, add --student NAME."
 
 
 class Source(NamedTuple):
@@ -41,12 +43,12 @@ class Submission(NamedTuple):
 
 def find_submissions(
     source: Source,
-    graded: Mapping[Path, Source],
+    graded: Collection[Path],
     exercises: Collection[str],
     excluded: Collection[Path],
     cleanup: ExitStack,
 ) -> list[Submission]:
-    """List a source. If it lies in one of the folders that were `graded` before, it is a part of the nearest.
+    """List a source. If it is a student's in the nearest folder that was `graded` before, it is a part of that.
 
     Raises
     ------
@@ -56,8 +58,12 @@ def find_submissions(
     path = source.path
     folder = next((each for each in (path, *path.parents) if each in graded), path)
     if folder != path and not source.student:
-        everything = _assign_students(graded[folder], list_files(folder, excluded, cleanup), exercises)
-        if submissions := [each for each in everything if (folder / each.name).is_relative_to(path)]:
+        everything = _assign_students(Source(folder, ""), list_files(folder, excluded, cleanup), exercises)
+        part = PurePosixPath(path.relative_to(folder).as_posix())
+        if submissions := [each for each in everything if each.student and each.name.is_relative_to(part)]:
+            inside = [each.name.relative_to(part) for each in submissions if each.name != part]
+            if find_wrapper(inside, exercises) == PurePosixPath():
+                raise UsageError(f"{source} {UNCLEAR} For a class, move it out of {Source(folder, '')}")
             return submissions
     if is_collection(path):
         return _assign_students(source, list_files(path, excluded, cleanup), exercises)
@@ -96,9 +102,7 @@ def _assign_students(source: Source, entries: list[Entry], exercises: Collection
     for entry in entries:
         top, *rest = entry.name.parts
         site = match_site(top)
-        student = students.get(top, "")
-        if student and not rest and is_anonymous(top, exercises):
-            student = _name_after(source.path / wrapper, ())
+        student = "" if is_anonymous(top, exercises) else students.get(top, "")
         file = entry._replace(name=PurePosixPath(*rest or [site.get("file") or top]))
         neighbors = own_files[(student, site.get("time")) if site and not rest else top]
         neighbors.append(file)
@@ -114,19 +118,21 @@ def _find_class(source: Source, entries: list[Entry], exercises: Collection[str]
         return None
     if not paths or wrapper == PurePosixPath():
         return PurePosixPath()
-    problem = f"{source} must clearly be a class or a student, but may be either. For a student, add --student NAME."
     if not source.path.is_dir():
         if wrapper and len(wrapper.parts) == 1 and not SUFFIX.search(wrapper.name):
             return wrapper
-        raise UsageError(f"{problem} For a class, unzip it, and grade the folder that has the students at its top")
+        raise UsageError(
+            f"{source} {UNCLEAR} For a class, unzip it, and grade the folder that has the students at its top"
+        )
     if wrapper:
-        raise UsageError(f"{problem} For a class, grade {Source(source.path / wrapper, '')}")
-    anonymous = [path for path in paths if is_anonymous(path.parts[0], exercises)]
+        raise UsageError(f"{source} {UNCLEAR} For a class, grade {Source(source.path / wrapper, '')}")
     # Files with numbers, such as homework (1).ipynb, may be several students' downloads.
-    if anonymous == paths and all(len(path.parts) == 1 and "(" not in path.name for path in paths):
+    if all(is_anonymous(part, exercises) and "(" not in part for path in paths for part in path.parts):
         return None
-    if anonymous:
-        raise UsageError(f"{problem} For a class, move {anonymous[0].parts[0]!r} into a folder with its student's name")
+    if anonymous := [path for path in paths if is_anonymous(path.parts[0], exercises)]:
+        raise UsageError(
+            f"{source} {UNCLEAR} For a class, move {anonymous[0].parts[0]!r} into a folder with its student's name"
+        )
     return PurePosixPath()
 
 
