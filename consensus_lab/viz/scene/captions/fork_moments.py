@@ -66,7 +66,7 @@ def _tell_intervention(scene: Scene, number: int) -> str:
 
 def _tell_ending(scene: Scene, is_news: bool) -> str:
     """Say how the run ends, after its last step if that `is_news`."""
-    ending = scene.get("ending", "")
+    ending = scene.get("ending") or ""
     if not is_news:
         return ending
     step = scene["steps"][-1]
@@ -107,8 +107,9 @@ class _Story:
     def _iter_essential_steps(self, part: range) -> Iterator[int]:
         yield from (number for number in part if _is_intervention(self._steps[number]))
         for verdict in self._scene["properties"]:
-            if verdict["violated"] in part and not verdict.get("eventual"):
-                yield verdict["violated"]
+            violation = verdict["violated"]
+            if violation is not None and violation in part and not verdict.get("eventual"):
+                yield violation
         majorities = [majority for majority in self._scene.get("majorities", ()) if majority["step"] in part]
         commits = [majority["step"] for majority in majorities if "index" in majority]
         elections = [number for number in part if self._is_election(number)]
