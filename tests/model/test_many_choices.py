@@ -45,7 +45,7 @@ def test_run_loads_with_the_types_of_its_choices(network):
     text = run.to_json().replace("1.0,", "1,")  # as JavaScript writes it
     loaded = Run.from_json(text, Gossip)
     assert loaded.events == run.events and set(map(repr, loaded.events[1].choices)) == {"0", "1.0"}
-    assert loaded.last.list_non_faults()
+    assert not loaded.last.is_quiescent()
 
 
 @pytest.mark.parametrize("choices", [[0] * (PEERS - 1) + [7], ["heads"] * PEERS, [0], [0] * (PEERS + 1), []])

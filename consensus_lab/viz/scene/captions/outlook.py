@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from math import inf
 
+from consensus_lab.model.events import Propose
 from consensus_lab.model.lifetimes import MessageRecord
 from consensus_lab.model.properties.definitions import Termination
 from consensus_lab.model.properties.fairness import is_paused, omit_delivered
@@ -27,8 +28,7 @@ def tell_outlook(view_model: RunViewModel, is_endless: bool) -> Iterator[str]:
         if has_log:  # Any other ending has said so.
             yield "Nothing more can happen."
         return
-    arriving = [record.envelope for record in run.message_records if record.end is None and not _is_held(run, record)]
-    if not is_paused(run) and run.last.with_messages(arriving).is_quiescent():
+    if _is_waiting_for_partition(run):
         yield "Nothing more can happen while the partition lasts."
         return
     if not is_finished and _list_cut_links(run):
@@ -67,6 +67,17 @@ def _lacks_majority(view_model: RunViewModel) -> bool:
 def _list_cut_links(run: Run) -> list[tuple[int, int]]:
     """Return the links that are down for good."""
     return [link for outage in run.outages if outage.end == inf for link in outage.pairs]
+
+
+def _is_waiting_for_partition(run: Run) -> bool:
+    """Return whether all that is left to happen is the delivery of messages that a partition holds."""
+    live = set(run.system.nodes) - run.last.crashed
+    has_timers = any(run.last.timers(node) for node in live)
+    has_proposals = any(isinstance(event, Propose) for event in run.last.list_events())
+    if is_paused(run) or has_timers or has_proposals:
+        return False
+    pending = [record for record in run.message_records if record.end is None and record.envelope.receiver in live]
+    return all(_is_held(run, record) for record in pending)
 
 
 def _is_held(run: Run, message: MessageRecord) -> bool:
