@@ -20,7 +20,8 @@ STORAGE = json.loads((Path(__file__).parents[1] / "book_package" / "saved_answer
 
 
 def read_events(link: str) -> list[object]:
-    _, _, data = link.partition("&data=1.")
+    _, _, rest = link.partition("&data=1.")
+    data, _, _ = rest.partition("&")
     return json.loads(zlib.decompress(base64.urlsafe_b64decode(f"{data}==")))["events"]
 
 

@@ -255,7 +255,7 @@ def test_user_branch_round_trips_through_link(stage):
     recipient = stage(fragment=fragment, tab="Events")
     expect_branch(recipient, 2)
     expect_step(recipient, 8)
-    assert sent_requests(recipient) == [{"type": "open", "run": handle_request(request)["scene"]["run"]}]
+    assert sent_requests(recipient) == [{"type": "open", "run": handle_request(request)["scene"]["run"], "fork": 4}]
     expect(list_branches(recipient).nth(1)).to_have_text("Branch 2: C crashes, after event 4 of branch 1")
     assert recipient.locator(".ev", has_text="you:").count() == 1, "the sender's action is still marked"
     assert copy_link(recipient) == link, "the link round-trips"
