@@ -1,6 +1,5 @@
 """Jupyter's dialogs come in front of Full window and Explore, which stay as they are."""
 
-import pytest
 from playwright.sync_api import expect
 
 from tests.e2e.editor import enter_code
@@ -8,7 +7,6 @@ from tests.e2e.sharing import expect_step, go_to
 from tests.jupyterlab.chapter import NOTEBOOK, explore
 from tests.jupyterlab.files import CONTENTS, create_notebook, read_file, run, wait_until
 
-pytestmark = pytest.mark.slow
 FAIL_TO_SAVE = f"""() => {{
     const contents = {CONTENTS};
     contents.save = async () => {{ delete contents.save; throw new Error("The server has stopped.") }};
