@@ -1,8 +1,9 @@
 """Jupyter's dialogs come in front of Full window and Explore, which stay as they are."""
 
+import pytest
 from playwright.sync_api import expect
 
-from tests.e2e.editor import enter_code
+from tests.e2e.editor import download_code, enter_code
 from tests.e2e.sharing import expect_step, go_to
 from tests.jupyterlab.chapter import NOTEBOOK, explore
 from tests.jupyterlab.files import CONTENTS, create_notebook, read_file, run, wait_until
@@ -13,21 +14,34 @@ FAIL_TO_SAVE = f"""() => {{
     {NOTEBOOK}.context.save().catch(() => {{}});
 }}"""
 
+# Full window starts with a textarea, which CodeMirror replaces unless it has the focus.
+FOCUS_TEXTAREA = """() => new MutationObserver((_, observer) => {
+    const textarea = document.querySelector(".cl-workspace[open] textarea");
+    if (!textarea) return;
+    observer.disconnect();
+    textarea.focus();
+}).observe(document.body, { childList: true, subtree: true })"""
 
-def open_full_window(page, name="off_by_one"):
+
+def open_full_window(page, name="off_by_one", box=".cm-content"):
     path = create_notebook(page, f"from consensus_book.widgets import Exercise\nExercise({name!r})")
     run(page, ".cl-exercise .cm-editor")
+    if box == "textarea":
+        page.evaluate(FOCUS_TEXTAREA)
     page.get_by_role("button", name="Full window").press("Enter")
-    return path, page.locator(".cl-workspace")
+    editor = page.locator(".cl-workspace")
+    editor.locator(box).wait_for()
+    return path, editor
 
 
 def close(page):
     page.get_by_role("button", name="Back to the text").last.click()
 
 
-def test_failed_save_is_shown_and_typing_goes_on(jupyter):
+@pytest.mark.parametrize("box", [".cm-content", "textarea"])
+def test_failed_save_is_shown_and_typing_goes_on(jupyter, box):
     page = jupyter
-    _, editor = open_full_window(page)
+    _, editor = open_full_window(page, box=box)
     dialog = page.locator(".jp-Dialog")
     enter_code(editor, "# ")
     for key in "Escape", "Enter":
@@ -36,10 +50,12 @@ def test_failed_save_is_shown_and_typing_goes_on(jupyter):
         button = dialog.locator(".jp-Dialog-footer button")
         expect(button).to_be_focused()
         button.click(trial=True)  # Nothing covers it.
+        page.wait_for_timeout(1500)  # A textarea is replaced a second after it loses the focus.
         page.keyboard.press(key)
         expect(dialog).to_have_count(0)
         page.keyboard.type(key)
-    expect(editor.locator(".cm-content")).to_have_text("# EscapeEnter")
+    expect(editor.locator(box)).to_be_focused()
+    assert download_code(editor) == "# EscapeEnter"
     close(page)
     expect(page.locator("dialog")).to_have_count(0)
 

@@ -8,6 +8,9 @@
 const LAYER_STYLE =
   "width: 100%; height: 100%; max-width: none; max-height: none; padding: 0; border: 0; background: none";
 
+export const isInJupyterDialog = (target: EventTarget | null) =>
+  target instanceof Element && !!target.closest(".jp-Dialog");
+
 /** Put Jupyter's dialog in a modal one until Jupyter removes it. The focus then goes back. */
 function raise(dialog: Element) {
   const layer = document.createElement("dialog");
