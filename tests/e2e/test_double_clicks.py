@@ -1,5 +1,6 @@
 """The second click of a double click doesn't press a control that the first one put there."""
 
+import pytest
 from playwright.sync_api import expect
 
 from consensus_book.widgets import Exercise, Quiz
@@ -29,12 +30,13 @@ def show_figure(show):
     return show(Figure(run, moments=[(k, f"Moment {k}.") for k in range(len(run))]), reduced_motion="reduce")
 
 
-def test_check_is_not_canceled(show):
+@pytest.mark.parametrize("clicks", [2, 3])
+def test_check_is_not_canceled(show, clicks):
     page = show(Exercise("off_by_one"), request=NO_REPLY)
     page.locator(".cm-editor").wait_for()
     button = page.locator(".cl-go")
     for label in "Cancel", "Check", "Cancel":
-        button.dblclick()
+        button.click(click_count=clicks)
         expect(button).to_have_text(label)
 
 

@@ -1,6 +1,7 @@
 /*
  * The second click of a double click doesn't press a control that the first one put there, such as
- * Cancel in place of Check, or a link that a closing dialog has uncovered.
+ * Cancel in place of Check, or a link that a closing dialog has uncovered. Nor does the third of a
+ * triple click.
  *
  * A control is known by its label, since a render may reuse its element for another or replace it.
  * Buttons that have the same `name` count as one control, so that a reader can hurry through steps.
@@ -26,11 +27,14 @@ export function guardDoubleClicks() {
   if (IS_GUARDED in window) return;
   Object.assign(window, { [IS_GUARDED]: true });
   let first: Omit<ReturnType<typeof describeClick>, "target"> | undefined;
+  let count = 0; // On Linux, `detail` stays at 3 however long the clicking goes on.
 
   function onClick(event: MouseEvent) {
     const { target, ...click } = describeClick(event);
-    if (event.detail === 1) first = click;
-    if (event.detail !== 2 || !first?.isInWidget) return;
+    if (event.detail === 0) return; // A key or a script made this click.
+    count = event.detail === 1 ? 1 : count + 1;
+    if (count === 1) first = click;
+    if (count === 1 || count > 3 || !first?.isInWidget) return;
     const isOtherControl = click.name !== undefined && click.name !== first.name;
     const isSamePlace = Math.hypot(click.x - first.x, click.y - first.y) <= MAX_DISTANCE;
     if (!isOtherControl || !isSamePlace) return;
