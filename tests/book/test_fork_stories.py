@@ -113,3 +113,11 @@ def test_ending_says_that_a_partition_leaves_no_majority():
     shown = read_figures("05_replication")["Raft survives a partition"]
     assert "no side has a majority" in shown.fork(shown.stops[3], kind="crash", node=4)["ending"]
     assert "no side has a majority" not in shown.fork(shown.stops[3], kind="crash", node=0)["ending"]
+
+
+@pytest.mark.ci
+def test_violation_at_the_last_step_is_told_once():
+    shown = read_figures("05b_building_on_the_log")["A stale read"]
+    *_, caption = list_captions(shown.fork(36, kind="drop", msg=30), 36)
+    assert caption.startswith("Alice hears from A") and caption.endswith("The run goes on.")
+    assert caption.count("Linearizable is violated: no order explains") == 1

@@ -71,8 +71,13 @@ def _tell_ending(scene: Scene, is_news: bool) -> str:
         return ending
     step = scene["steps"][-1]
     caption = _tell_step(step)
-    has_failed = step.get("effect") == "fails"  # Then the caption and the ending both give the error.
-    return caption if has_failed or ending in caption else f"{caption} {ending}"
+    if step.get("effect") == "fails":  # Then the caption and the ending both give the error.
+        return caption
+    for verdict in scene["properties"]:
+        violation = f"{name_violation(verdict)}: {verdict['why']}."
+        if ending.startswith(violation):  # A step without a story has its full caption, which says the same.
+            caption = caption.replace(f" {violation}", "")
+    return f"{caption} {ending}"
 
 
 class _Story:
