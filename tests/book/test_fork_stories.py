@@ -121,3 +121,12 @@ def test_violation_at_the_last_step_is_told_once():
     *_, caption = list_captions(shown.fork(36, kind="drop", msg=30), 36)
     assert caption.startswith("Alice hears from A") and caption.endswith("The run goes on.")
     assert caption.count("Linearizable is violated: no order explains") == 1
+
+
+@pytest.mark.ci
+def test_request_that_cannot_commit_is_told():
+    shown = read_figures("05_replication")["The bank account on Raft"]
+    run = shown.fork(32, kind="crash", node=1)["run"]
+    scene = shown.send(type="continue", run=run, at=33, seed=1, event={"kind": "crash", "node": 2})
+    story = " ".join(list_captions(scene, 33))
+    assert "A hears Request Add -70 from D" in story and "there is no majority" in story

@@ -161,8 +161,11 @@ class _Story:
         sent = self._sent.get(number, [])
         if self._has_log:  # Its elections and commits tell what the servers' other messages achieve.
             is_deposed = before["status"] == "leader" != after["status"]
-            is_answer = any(message.receiver in self._scene.get("clients", ()) for message in sent)
-            return is_deposed or is_answer or (step["kind"] == "timeout" and has_changed and bool(sent))
+            clients = self._scene.get("clients", ())
+            is_answer = any(message.receiver in clients for message in sent)
+            received = self._get_message(number)
+            is_request = received is not None and received.sender in clients
+            return is_deposed or is_answer or ((is_request or step["kind"] == "timeout") and has_changed and bool(sent))
         if decided := self._list_decided(number):  # The outcome is settled, unless another value is still about.
             return "effect" in step and (step.get("mark") == "decide" or after["value"] not in decided)
         if "effect" in step or sent or after["status"] != before["status"]:
