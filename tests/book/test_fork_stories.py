@@ -130,3 +130,11 @@ def test_request_that_cannot_commit_is_told():
     scene = shown.send(type="continue", run=run, at=33, seed=1, event={"kind": "crash", "node": 2})
     story = " ".join(list_captions(scene, 33))
     assert "A hears Request Add -70 from D" in story and "there is no majority" in story
+
+
+@pytest.mark.ci
+def test_entry_is_shown_before_it_is_discarded():
+    scene = read_figures("05_replication")["Two commands, one log"].fork(2, kind="drop", msg=3)
+    _move, taken, discarded, *_ = list_captions(scene, 2)
+    assert taken.startswith("B hears Accept from A")
+    assert discarded == "B hears Accept from C and discards Ship 7 from its log."

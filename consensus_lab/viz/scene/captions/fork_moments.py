@@ -8,10 +8,11 @@ Any other step has to be *news*, and the first of its kind in the part. Nothing 
 that changes nothing is followed only by the run's ending.
 """
 
-from collections.abc import Collection, Hashable, Iterator
+from collections.abc import Hashable, Iterator, Mapping
 from itertools import pairwise
 
 from consensus_lab.viz.scene.captions.key_moments import choose_steps, classify_majorities, narrate_moment
+from consensus_lab.viz.scene.captions.short import Discard
 from consensus_lab.viz.scene.types import MessageRow, MomentRow, NodeState, Scene, Step
 from consensus_lab.viz.scene.verdicts import name_violation
 
@@ -19,7 +20,7 @@ MAX_MOMENTS_BEFORE_FORK = 4  # unless more steps than that are essential
 MAX_MOMENTS_IN_PART = 6  # likewise; the ending comes on top
 
 
-def choose_fork_moments(scene: Scene, fork: int, discards: Collection[int]) -> list[MomentRow]:
+def choose_fork_moments(scene: Scene, fork: int, discards: Mapping[int, Discard]) -> list[MomentRow]:
     """Return the steps at which to pause, from step 0 on, with their captions.
 
     The run has its first `fork` steps in common with the one from which it forked. At the steps in `discards`, a
@@ -83,7 +84,7 @@ def _tell_ending(scene: Scene, is_news: bool) -> str:
 class _Story:
     """What is worth telling in each part of one run."""
 
-    def __init__(self, scene: Scene, discards: Collection[int]) -> None:
+    def __init__(self, scene: Scene, discards: Mapping[int, Discard]) -> None:
         self._scene = scene
         self._discards = discards
         self._steps = dict(enumerate(scene["steps"], 1))
@@ -107,7 +108,9 @@ class _Story:
             if kind not in told and len(chosen) < MAX_MOMENTS_IN_PART:
                 told.add(kind)
                 chosen.add(number)
-        return chosen
+        # The reader has to see an entry in a log before it is discarded.
+        taken = {self._discards[number].taken for number in chosen if number in self._discards}
+        return chosen | {number for number in taken if number in part}
 
     def _iter_essential_steps(self, part: range) -> Iterator[int]:
         yield from (number for number in part if _is_intervention(self._steps[number]))
