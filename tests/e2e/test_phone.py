@@ -190,3 +190,12 @@ def test_explore_shows_the_whole_cluster_on_a_phone_on_its_side(open_page, scree
 def test_explore_shows_the_whole_picture_on_an_upright_phone(open_page, screen):
     page = open_page("05_replication.html#run=raft-survives-a-partition&step=68", screen)
     expect_uncovered(page, ".cl-explorer .cl-canvas", ".cl-explorer .cl-close", ".cl-explorer .cl-transport")
+
+
+@pytest.mark.parametrize("tab", [slow("Code"), "What if"])
+def test_tab_at_the_bottom_of_an_upright_phone_shows_its_panel(open_page, tab):
+    page = open_page("00_intro.html")
+    page.get_by_role("button", name="Explore").first.click()
+    page.get_by_role("tab", name=tab).dispatch_event("click")  # Playwright's own click may scroll.
+    expect(page.get_by_role("tabpanel")).to_be_in_viewport(ratio=0.99)
+    expect_uncovered(page, ".cl-explorer [role=tablist]", ".cl-explorer .cl-transport")
