@@ -208,7 +208,10 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
 
     @contextmanager
     def memoize(self) -> Generator[None]:
-        """Return a context in which runs of this system share their handlers' results. Don't edit the code in it."""
+        """Return a context in which runs of this system share their handlers' results.
+
+        The protocol's code must not change while the context is open.
+        """
         was_memoizing = self._is_memoizing
         self._is_memoizing = True
         try:

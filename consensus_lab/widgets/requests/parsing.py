@@ -91,10 +91,15 @@ def read_untrusted_run(request: Request, context: Context) -> Run:
 
 
 def count_linkable_steps(run: Run) -> int:
-    """Return how many of a run's first steps are within the limits on events and messages of `read_untrusted_run`."""
+    """Return how many of a run's first steps a link can hold, or -1 if not even its start fits.
+
+    The limits are those that `read_untrusted_run` sets on nodes, events and messages in flight.
+    """
+    if run.system.n > MAX_NODES:
+        return -1
     totals = accumulate(configuration.in_flight_count for configuration in run.configurations)
     drawable = sum(total <= MAX_TOTAL_IN_FLIGHT for total in totals)  # This counts step 0 too.
-    return min(drawable - 1, MAX_NODE_EVENTS // run.system.n) if run.system.n <= MAX_NODES else -1
+    return min(drawable - 1, MAX_NODE_EVENTS // run.system.n)
 
 
 def _check_json_size(data: object) -> None:
