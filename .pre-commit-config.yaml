@@ -26,6 +26,6 @@ repos:
         pass_filenames: false
       - id: prettier
         name: prettier
-        entry: .venv/bin/node web/node_modules/.bin/prettier --config=web/package.json --write
+        entry: .venv/bin/python -m tools.node node web/node_modules/.bin/prettier --config=web/package.json --write
         language: system
         types_or: [css, javascript, ts, tsx]
