@@ -176,6 +176,15 @@ def loop_and_catch(node):
             pass
 
 
+def nest_and_catch(node):
+    while True:
+        try:
+            while node.phase:
+                node.phase += 1
+        except BaseException:
+            pass
+
+
 def choose_forever(node):
     while node.choose((True, False)):
         pass
@@ -194,7 +203,7 @@ def break_rule(node):
     node.send(9, Ping())
 
 
-@pytest.mark.parametrize("misbehave", [loop, loop_and_catch, choose_forever, recurse, fail, break_rule])
+@pytest.mark.parametrize("misbehave", [loop, loop_and_catch, nest_and_catch, choose_forever, recurse, fail, break_rule])
 @pytest.mark.parametrize("network", ["reliable", "lossy"])
 def test_probe_of_unreachable_state_neither_hangs_nor_reports(misbehave, network, capsys):
     calls = Spy()
