@@ -116,3 +116,22 @@ GradingShell.init_magics = init_magics
 create_shell(".")
 """
     subprocess.run([sys.executable, "-c", code], cwd=tmp_path, check=True)
+
+
+def test_answer_has_an_event_loop(tmp_path):
+    code = f"import asyncio\nasyncio.get_event_loop().time()\n{RIGHT}"
+    write_file(tmp_path / "in" / "ada.py", code)
+    write_file(tmp_path / "in" / "bob.ipynb", write_notebook(code, write_check("FirstValue")))
+    assert set(list_verdicts(grade_source(tmp_path, "in")).values()) == {"passed"}
+
+
+def test_reason_has_no_color_codes(tmp_path, monkeypatch):
+    monkeypatch.setenv("FORCE_COLOR", "1")
+    monkeypatch.delenv("NO_COLOR", raising=False)
+    exercise = (
+        f"from consensus_book.exercises import CATALOG\nopen('started', 'x').close()\nmine = CATALOG[{EXERCISE!r}]"
+    )
+    write_file(tmp_path / "mine.py", exercise)
+    write_file(tmp_path / "in" / "ada.py", RIGHT)
+    [row] = grade_source(tmp_path, "in", exercise="mine.py:mine").values()
+    assert "results.UsageError: mine.py must run" in row["why"]

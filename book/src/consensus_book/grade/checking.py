@@ -5,6 +5,7 @@ carried out, against the teacher's exercise. It has to be carried out there and 
 a name that the class uses. Every other check is put off until something reads its outcome, which is usually never.
 """
 
+import asyncio
 import builtins
 import json
 import linecache
@@ -110,6 +111,7 @@ class Worker:
         if self._file.suffix.lower() == ".py":
             builtins.__dict__["__file__"] = str(self._file)
         sys.argv = [str(self._file)]
+        asyncio.set_event_loop(asyncio.new_event_loop())  # A kernel and a page both have one.
         disable_installers()
         if self._job["cells"]:
             self._run_cells()

@@ -28,11 +28,7 @@ class Gradebook:
         self.columns: dict[str, dict[str, Standing]] = {}  # by exercise and then by student
         tables = {name: GradeTable(folder) for name, folder in layout.folders.items()}
         for name, table in tables.items():
-            path = layout.locate_digest(name)
-            # A copy of the folder may lack its hidden files. The last row then has the best evidence.
-            last = next((each.exercise_digest for each in reversed(table.grades) if each.graded_for == name), "")
-            digest = path.read_text(encoding="utf-8") if path.exists() else last
-            self.columns[name] = list_standings(table.grades, name, digest)
+            self.columns[name] = list_standings(table.grades, name, layout.read_versions(name, table).current)
         self._old_names = {old: new for table in tables.values() for old, new in table.old_names.items()}
         self.students = {student for column in self.columns.values() for student in column}
 

@@ -11,6 +11,7 @@ from filelock import FileLock, Timeout
 from consensus_book.grade.grades import GRADES_FILE, GradeTable
 from consensus_book.grade.results import VERDICTS, UsageError
 from consensus_book.grade.tables import read_table
+from consensus_book.grade.versions import Versions
 
 GRADEBOOK_FILE = "gradebook.csv"
 FEEDBACK_FOLDER = "feedback"
@@ -24,9 +25,10 @@ class Layout(NamedTuple):
     feedback: Path  # has a folder for each student
     folders: dict[str, Path]  # of the table of each exercise in the gradebook, by its name
 
-    def locate_digest(self, exercise: str) -> Path:
-        """Return the file with the digest that an exercise had when it was last graded."""
-        return self.folders[exercise] / f".{exercise.replace('/', '_')}.digest"
+    def read_versions(self, exercise: str, table: GradeTable) -> Versions:
+        """Return the versions that an exercise had when it was graded."""
+        path = self.folders[exercise] / f".{exercise.replace('/', '_')}.digest"
+        return Versions(path, [each.exercise_digest for each in table.grades if each.graded_for == exercise])
 
 
 def claim_layout(output: Path | None, exercises: Sequence[str], cleanup: ExitStack) -> Layout:

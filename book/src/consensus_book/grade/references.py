@@ -1,21 +1,18 @@
 """Load an exercise from its *reference*: the name of one of the book's, or else ``FILE:VARIABLE``."""
 
-import ast
-import re
 import runpy
 import sys
-from hashlib import sha256
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from consensus_book.catalog import CATALOG
 from consensus_book.grade.imports import list_modules
+from consensus_book.grade.old_rows import list_old_digests
 from consensus_book.grade.results import UsageError
+from consensus_book.grade.versions import compute_digest
 from consensus_book.grading.exercise import Exercise
 from consensus_lab.model.errors import Failure
-
-# What `ast.dump` shows in some versions of Python and not in others.
-OPTIONAL = re.compile(r"\w+=(\[\]|Load\(\))|, ")
+from consensus_lab.model.introspection.source import parse_quietly, read_global
 
 
 class Assignment(NamedTuple):
@@ -26,6 +23,7 @@ class Assignment(NamedTuple):
     folder: Path | None  # of the teacher's file, and so of the files that were handed out
     known: dict[str, Exercise]  # every exercise that students may have had an editor for, by name
     digest: str = "built-in"  # changes with the code of a teacher's exercise
+    old_digests: frozenset[str] = frozenset()  # what earlier releases computed for the same code
 
 
 def load_assignments(references: str) -> list[Assignment]:
@@ -39,7 +37,7 @@ def load_assignments(references: str) -> list[Assignment]:
             raise UsageError(f"each exercise needs a name of its own, but {both} are both {name!r}; leave one out")
         assignments[name] = assignment
         if assignment.folder:
-            assignments[name] = assignment._replace(digest=_compute_digest(assignment, assignment.folder))
+            assignments[name] = _add_digests(assignment, assignment.folder)
             # The next file may have other neighbors with the same names.
             sys.path.remove(str(assignment.folder))
             for module in list_modules(assignment.folder):
@@ -48,12 +46,13 @@ def load_assignments(references: str) -> list[Assignment]:
     return [assignment._replace(known=known) for assignment in assignments.values()]
 
 
-def _compute_digest(assignment: Assignment, folder: Path) -> str:
-    """Return a digest of the code, without its comments, in an exercise's file and the neighbors that it imported."""
+def _add_digests(assignment: Assignment, folder: Path) -> Assignment:
+    """Add the digests of the code in an exercise's file and the neighbors that it imported."""
     file, _, variable = assignment.reference.rpartition(":")
     files = [Path(file), *sorted(each for each in list_modules(folder).values() if each.suffix == ".py")]
-    outlines = [variable, *(OPTIONAL.sub("", ast.dump(ast.parse(each.read_bytes()))) for each in files)]
-    return f"sha256:{sha256(ascii(outlines).encode()).hexdigest()[:16]}"
+    trees = [parse_quietly(each.read_bytes()) for each in files]
+    old_digests = frozenset(list_old_digests(variable, trees))
+    return assignment._replace(digest=compute_digest(variable, trees), old_digests=old_digests)
 
 
 def _split(text: str) -> list[str]:
@@ -69,6 +68,18 @@ def _split(text: str) -> list[str]:
     if pending or not references:
         references.append(pending.partition(",")[0].strip())  # Loading it says what is wrong.
     return list(dict.fromkeys(references))
+
+
+def _finish_imports(namespace: dict[str, Any], folder: Path) -> None:
+    """Carry out each ``lazy import`` in a teacher's file and its neighbors, before a student's files can interfere."""
+    namespaces = [namespace]
+    seen: set[str] = set()
+    for each in namespaces:  # The list grows as neighbors are imported.
+        for name in list(each):
+            read_global(each, name)
+        neighbors = list_modules(folder).keys() - seen
+        namespaces += [vars(sys.modules[module]) for module in sorted(neighbors)]
+        seen |= neighbors
 
 
 def load_assignment(reference: str) -> Assignment:
@@ -93,6 +104,7 @@ def load_assignment(reference: str) -> Assignment:
         namespace = runpy.run_path(str(path))
     except Exception as error:
         raise UsageError(f"{file} must run without an error, but it {Failure.from_exception(error)}") from None
+    _finish_imports(namespace, path.parent)
     exercises = {name: value for name, value in namespace.items() if isinstance(value, Exercise)}
     if variable not in exercises:
         found = f"choose from {', '.join(exercises)}" if exercises else "it has none"

@@ -1,8 +1,8 @@
-"""How a student stands in an exercise. That depends only on the set of their rows, and the exercise's latest digest."""
+"""How a student stands in an exercise. That depends only on the set of their rows, and its latest version."""
 
 import re
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
 from consensus_book.grade.grades import Grade
@@ -22,17 +22,17 @@ class Standing(NamedTuple):
     pending: list[Grade]  # those of them whose source may still have that code, and may now change the cell
 
 
-def list_standings(grades: Sequence[Grade], exercise: str, digest: str) -> dict[str, Standing]:
-    """Return the standing of each student who has a row for an exercise."""
+def list_standings(grades: Sequence[Grade], exercise: str, digests: Collection[str]) -> dict[str, Standing]:
+    """Return the standing of each student who has a row for an exercise, whose latest version has the `digests`."""
     students = defaultdict(list)
     for grade in grades:
         if grade.graded_for.lower() in ("", exercise.lower()) and (student := grade.student):
             students[student].append(grade)
-    return {student: _find_standing(rows, exercise, digest) for student, rows in students.items()}
+    return {student: _find_standing(rows, exercise, digests) for student, rows in students.items()}
 
 
-def _find_standing(grades: list[Grade], exercise: str, digest: str) -> Standing:
-    current = [each for each in grades if each.exercise_digest == digest]
+def _find_standing(grades: list[Grade], exercise: str, digests: Collection[str]) -> Standing:
+    current = [each for each in grades if each.exercise_digest in digests]
     conclusive = [each for each in current if each.verdict != VERDICTS["grader_error"]]
     # An old row's digest leaves out the modules that the code imports, and the oldest rows have only the file's name.
     regraded = {code for each in conclusive for code in (each.code_digest, each.code_digest.partition("+")[0])}
