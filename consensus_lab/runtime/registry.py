@@ -11,7 +11,7 @@ from operator import attrgetter
 from typing import Any
 
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.formats.class_lookup import collect_value_classes
+from consensus_lab.model.formats.class_lookup import collect_sentinels, collect_value_classes
 from consensus_lab.model.messages import Message, StartSignal
 from consensus_lab.model.node import Node
 from consensus_lab.model.values import Value
@@ -46,12 +46,13 @@ class ClassRegistry:
     """The allowlist of message and value classes that may be decoded, by name.
 
     A *value class* is any other class whose instances can appear in a field or a message, such as an enum or a
-    dataclass. `decode_value` calls `message` and `find_value_class`, which implement its `MessageClasses` interface.
+    dataclass. `message`, `find_value_class` and `sentinels` are the `MessageClasses` interface of `decode_value`.
     """
 
     def __init__(self, protocols: Sequence[type[Node]]) -> None:
         self._messages: dict[str, type[Message]] = {}
         self._value_classes = collect_value_classes(protocols)
+        self.sentinels = collect_sentinels(protocols)
         for protocol in dict.fromkeys(protocols):
             for cls in _find_message_classes(protocol).values():
                 if not self.is_registered(cls):

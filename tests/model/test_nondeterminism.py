@@ -202,7 +202,7 @@ class Mine(Node):
 
 @pytest.mark.slow
 def test_garbage_collection_is_not_a_write_to_shared_state():
-    """In Python 3.14, a message's annotations refer to the namespace of a class that ``@dataclass`` has discarded."""
+    """A message's annotations refer to the namespace of a class that ``@dataclass`` has discarded."""
     output = run_in_pyodide("""
 import gc
 from consensus_lab import Message, Node, System, simulate

@@ -14,6 +14,7 @@ from consensus_lab.checker.search.probing import probe
 from consensus_lab.model.engine.memo import MemoizedHandlers
 from consensus_lab.model.engine.states import LocalState
 from consensus_lab.model.engine.transitions import StateSpace, Vector
+from consensus_lab.model.introspection.new_types import DICTS
 from consensus_lab.model.values.snapshots import thaw
 
 SAMPLED_PATHS = 10  # searched for channels that grow
@@ -69,6 +70,6 @@ def _fire_timers(memo: MemoizedHandlers, start: LocalState, count: int) -> list[
 
 def _measure(value: Any) -> int:
     """Return the value of an integer or the length of a built-in container, and 0 for anything else."""
-    if isinstance(value, (str, bytes, tuple, list, set, frozenset, dict, deque)):
+    if isinstance(value, (str, bytes, tuple, list, set, frozenset, *DICTS, deque)):
         return len(value)
     return value if type(value) is int else 0

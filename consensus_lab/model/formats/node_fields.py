@@ -15,12 +15,13 @@ from typing import NamedTuple
 
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.events import Deliver, Event, Propose, Timeout, get_choices
+from consensus_lab.model.introspection.new_types import DICTS
 from consensus_lab.model.messages import Envelope
 from consensus_lab.model.values import Value
 from consensus_lab.model.values.snapshots import MessageBase
 from consensus_lab.model.values.text import MANY_NODES, ONE_NODE, get_fields
 
-KEYED_TYPES = (set, frozenset, dict)
+KEYED_TYPES = (set, frozenset, *DICTS)
 
 
 class FieldChange(NamedTuple):
@@ -47,7 +48,7 @@ def find_node_fields(events: Sequence[Event], configurations: Sequence[Configura
     for step, node, (name, old, new) in _iter_changes(events, configurations):
         if name in rejected or not isinstance(new, KEYED_TYPES):
             continue
-        if isinstance(new, dict):
+        if isinstance(new, DICTS):
             contents.setdefault(name, []).extend(new.values())
         event = events[step - 1] if step else None
         involved = {node, event.envelope.sender} if isinstance(event, Deliver) else {node}
@@ -104,7 +105,7 @@ def _list_added_keys(old: Value, new: Value) -> list[Value]:
     keys: list[Value] = []
     for item in new:
         if item not in old:
-            is_pair = type(item) is tuple and len(item) == 2 and not isinstance(new, dict)
+            is_pair = type(item) is tuple and len(item) == 2 and not isinstance(new, DICTS)
             keys.append(item[0] if is_pair else item)
     return keys
 
@@ -126,6 +127,6 @@ def _list_numbers(event: Event, configurations: Sequence[Configuration], field: 
             values += value._values()  # pyright: ignore[reportPrivateUsage]
         elif (fields := get_fields(value)) is not None:
             values += fields.values()
-        elif isinstance(value, (tuple, list, deque, set, frozenset, dict)):
+        elif isinstance(value, (tuple, list, deque, set, frozenset, *DICTS)):
             values += value
     return [value for value in values if type(value) is int]

@@ -17,6 +17,7 @@ from collections.abc import Iterator, Sequence
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.events import Event, describe, get_choices
 from consensus_lab.model.formats.node_fields import find_node_fields, list_field_changes
+from consensus_lab.model.introspection.new_types import DICTS
 from consensus_lab.model.values import Value
 from consensus_lab.model.values.ordering import sort_canonically
 from consensus_lab.model.values.snapshots import strict_equal
@@ -106,7 +107,7 @@ class Transcript:
         if before and after and before.keys() == after.keys():
             for name in after:
                 yield from self._list_changes(f"{path}.{name}", before[name], after[name])
-        elif isinstance(new, dict) and new:
+        elif isinstance(new, DICTS) and new:
             yield from self._iter_changed_keys(path, old, new)
         elif isinstance(new, (set, frozenset)) and new:
             for operator, items in ("-=", old - new), ("|=", new - old):

@@ -16,7 +16,7 @@ from typing import Any
 from weakref import WeakKeyDictionary, WeakSet
 
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.introspection.source import list_globals
+from consensus_lab.model.introspection.source import copy_function, list_globals
 
 _MODULE_ATTRIBUTES = ("__builtins__", "__file__", "__name__", "__package__", "__loader__", "__spec__")
 
@@ -103,11 +103,7 @@ def _freeze_globals(cls: type, namespace: dict[str, Any], previous: dict[str, ty
         if not isinstance(value, FunctionType) or value.__globals__ is not namespace:
             return value
         pending.update(list_globals(value.__code__))
-        clone = FunctionType(value.__code__, frozen, value.__name__, value.__defaults__, value.__closure__)
-        clone.__kwdefaults__ = value.__kwdefaults__
-        clone.__qualname__ = value.__qualname__
-        clone.__dict__.update(value.__dict__)
-        return clone
+        return copy_function(value, frozen)
 
     for name, member in list(vars(cls).items()):
         if isinstance(member, FunctionType):

@@ -14,6 +14,7 @@ from dataclasses import fields, is_dataclass
 from enum import Enum
 from types import SimpleNamespace
 
+from consensus_lab.model.introspection.new_types import DICTS
 from consensus_lab.model.values import Value
 from consensus_lab.model.values.ordering import get_attributes
 from consensus_lab.model.values.snapshots import PLAIN_TYPES, MessageBase
@@ -49,7 +50,7 @@ def show_decision(value: Value, others: Sequence[Value]) -> str:
 def _split(value: Value) -> tuple[type, Sequence[Value] | None]:
     """Return the type that a value counts as, and the parts that matter to its equality, or None if it has no parts."""
     cls = type(value)
-    if isinstance(value, dict):
+    if isinstance(value, DICTS):
         if isinstance(value, Counter):  # which treats a count of zero as absent
             return dict, [(key, count) for key, count in value.items() if count != 0]
         kind = OrderedDict if cls is OrderedDict else dict
@@ -83,7 +84,7 @@ def _describe_type(value: Value) -> str:
     cls, parts = _split(value)
     if not parts:
         return cls.__name__
-    columns = zip(*parts) if isinstance(value, dict) else [parts]  # a dict has keys and values
+    columns = zip(*parts) if isinstance(value, DICTS) else [parts]  # a dict has keys and values
     arguments: list[str] = []
     for column in columns:
         types = {_describe_type(part) for part in column}

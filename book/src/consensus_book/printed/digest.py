@@ -12,6 +12,7 @@ from hashlib import sha256
 from types import FunctionType
 
 from consensus_lab import Run
+from consensus_lab.model.introspection.source import parse_quietly
 from consensus_lab.model.values.text import stable_repr
 
 
@@ -47,7 +48,7 @@ def _read_definition(cls: type) -> list[str]:
     method = methods[0]
     lines = linecache.getlines(method.__code__.co_filename, method.__globals__)
     definition = []
-    for node in ast.walk(ast.parse("".join(lines))):
+    for node in ast.walk(parse_quietly("".join(lines))):
         if isinstance(node, ast.ClassDef) and node.name == cls.__name__:
             definition += lines[node.lineno - 1 : node.end_lineno]
     return definition

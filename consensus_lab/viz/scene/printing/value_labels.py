@@ -12,6 +12,7 @@ from collections.abc import Collection, Hashable, Iterator, Sequence
 
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Propose
+from consensus_lab.model.introspection.new_types import DICTS
 from consensus_lab.model.messages import Message
 from consensus_lab.model.run import Run
 from consensus_lab.model.values import Value
@@ -93,7 +94,7 @@ def _get_kind(value: Value) -> type:
     """Return the type of a value, counting all sets as one type, and all dicts."""
     if isinstance(value, (set, frozenset)):
         return set
-    if isinstance(value, dict):
+    if isinstance(value, DICTS):
         return dict
     return type(value)
 
