@@ -13,8 +13,17 @@ from urllib.parse import quote, unquote, urlsplit
 
 from sphinx.util import logging
 
-MATHJAX = Path(__file__).resolve().parents[2] / "web" / "node_modules" / "mathjax"
-MATHJAX_SCRIPT = "tex-svg-full.js"  # It needs no fonts, and loads no further scripts.
+NODE_MODULES = Path(__file__).resolve().parents[2] / "web" / "node_modules"
+# MathJax loads its TeX packages and its rarer glyphs when a formula needs them. These keep their paths in `_static`.
+MATHJAX_FILES = (
+    "mathjax/LICENSE",
+    "mathjax/tex-svg.js",
+    "mathjax/a11y/assistive-mml.js",
+    "mathjax/input/tex/extensions/*.js",
+    "@mathjax/mathjax-newcm-font/svg/dynamic/*.js",
+    "@mathjax/mathjax-mhchem-font-extension/svg.js",
+)
+TEX_PACKAGES = ["cases", "centernot", "colortbl", "empheq", "gensymb", "mathtools", "upgreek"]  # not loaded on demand
 EMBEDDING_TAGS = ("audio", "iframe", "img", "source", "track", "video")
 
 logger = logging.getLogger(__name__)
@@ -80,8 +89,8 @@ def copy_files(app, exception):
         return
     files = dict(app.embedded_files)
     if app.env.get_domain("math").has_equations():
-        files[MATHJAX / "es5" / MATHJAX_SCRIPT] = Path("_static", "mathjax", MATHJAX_SCRIPT)
-        files[MATHJAX / "LICENSE"] = Path("_static", "mathjax", "LICENSE.txt")
+        for pattern in MATHJAX_FILES:
+            files |= {path: "_static" / path.relative_to(NODE_MODULES) for path in NODE_MODULES.glob(pattern)}
     for source, target in files.items():
         destination = Path(app.outdir, target)
         destination.parent.mkdir(parents=True, exist_ok=True)
@@ -89,9 +98,16 @@ def copy_files(app, exception):
 
 
 def configure_mathjax(app, config):
-    config.mathjax_path = f"mathjax/{MATHJAX_SCRIPT}"
-    # The menu's commands would load more scripts.
-    config.mathjax3_config = {"options": {"enableMenu": False}} | (config.mathjax3_config or {})
+    config.mathjax_path = "mathjax/tex-svg.js"
+    # The menu's commands would load more scripts, and speech needs a worker. Screen readers get MathML instead.
+    settings = {"assistiveMml": True, "enrich": False, "speech": False, "braille": False}
+    defaults = {
+        "loader": {"paths": {"fonts": "[mathjax]/../@mathjax"}, "load": [f"[tex]/{name}" for name in TEX_PACKAGES]},
+        "tex": {"packages": {"[+]": TEX_PACKAGES}},
+        "options": {"enableMenu": False, "menuOptions": {"settings": settings}},
+    }
+    own = config.mathjax3_config or {}  # Sphinx 7 has no other name for this setting.
+    config.mathjax3_config = own | {name: section | own.get(name, {}) for name, section in defaults.items()}
 
 
 def setup(app):

@@ -86,6 +86,21 @@ def test_readers_code_cannot_reach_another_origin(site, new_page, other_origin):
     assert not received
 
 
+def test_formulas_load_their_packages_and_glyphs_from_the_site(new_page, tmp_path):
+    formulas = r"\mathbb{N} \mathcal{Q} \mathfrak{g}", r"\cancel{x} \coloneqq \color{red} y", r"\ce{A <=> B}", r"\R"
+    cell = nbformat.v4.new_markdown_cell("# Title\n\n" + "\n\n".join(f"$${formula}$$" for formula in formulas))
+    nbformat.write(nbformat.v4.new_notebook(cells=[cell], metadata=METADATA), tmp_path / "index.ipynb")
+    macros = {"tex": {"macros": {"R": r"\mathbf{R}"}}}
+    build_page(tmp_path, "book_embeds", "book_policy", myst_enable_extensions=["dollarmath"], mathjax3_config=macros)
+    (tmp_path / "_build" / "html" / "favicon.ico").touch()  # Any missing file fails the test.
+    page = new_page()
+    with serve_directory(tmp_path / "_build" / "html", Handler) as site:
+        page.goto(f"{site}/index.html")
+        expect(page.locator("mjx-container > svg")).to_have_count(len(formulas))
+        expect(page.locator("mjx-assistive-mml > math")).to_have_count(len(formulas))
+        expect(page.locator("mjx-container").locator("merror, mtext[mathcolor=red], svg text")).to_have_count(0)
+
+
 def test_author_s_formula_frame_and_allowed_host_work(new_page, other_origin, tmp_path_factory):
     url, received = other_origin
     folder = tmp_path_factory.mktemp("book")
@@ -98,7 +113,7 @@ def test_author_s_formula_frame_and_allowed_host_work(new_page, other_origin, tm
     page = new_page(logs=())
     with serve_directory(folder / "_build" / "html", Handler) as site:
         page.goto(f"{site}/index.html")
-        expect(page.locator("mjx-container svg")).to_be_visible()
+        expect(page.locator("mjx-container svg").first).to_be_visible()
         expect(page.frame_locator("iframe").locator(".node")).to_have_count(5)
         can_fetch, can_run_script, _is_valid_image = page.evaluate(REQUEST_FROM_PAGE, url)
     assert not can_fetch and not can_run_script

@@ -52,7 +52,7 @@ def test_file_that_cannot_be_embedded_is_reported(tmp_path, path, problem):
 )
 def test_mathjax_comes_from_the_site_and_only_with_a_formula(tmp_path, markdown, has_math):
     html, _ = build(tmp_path, markdown)
-    assert ('src="_static/mathjax/tex-svg-full.js' in html) == has_math and "cdn" not in html
+    assert ('src="_static/mathjax/tex-svg.js' in html) == has_math and "cdn" not in html
     assert (tmp_path / "_build" / "html" / "_static" / "mathjax").exists() == has_math
 
 
