@@ -19,6 +19,9 @@ jobs:
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
         with:
           python-version: "3.15"
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce  # v7.2.0
+        with:
+          node-version: 26
       - run: make setup
       - run: .venv/bin/pytest -n 4 --timeout=0 -m '' tests/checker/exhaustive/test_reference.py tests/checker/exhaustive/test_reduction_differential.py tests/checker/exhaustive/test_explore.py tests/checker/verdict/test_against_naive_search.py
         env:
@@ -30,20 +33,19 @@ jobs:
       - run: .venv/bin/pytest -n 4 --timeout=0 -m weekly
       - run: .venv/bin/pytest -n 4 --timeout=0 -m weekly tests/e2e
 
-  older-pythons:
+  oldest-python:
     runs-on: ubuntu-latest
     timeout-minutes: 180
-    strategy:
-      fail-fast: false
-      matrix:
-        python: ["3.11", "3.14"]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
         with:
-          python-version: ${{ matrix.python }}
+          python-version: "3.14"
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce  # v7.2.0
+        with:
+          node-version: 26
       - run: make test-all
 
   raft-on-processes:
@@ -56,6 +58,9 @@ jobs:
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
         with:
           python-version: "3.15"
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce  # v7.2.0
+        with:
+          node-version: 26
       - run: make soak
 
   newest-jupyter:
@@ -68,6 +73,9 @@ jobs:
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
         with:
           python-version: "3.15"
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce  # v7.2.0
+        with:
+          node-version: 26
       - run: make browser html
       # Don't use make after this step, because it can reinstall the pinned versions.
       - run: .venv/bin/pip install --upgrade jupyterlab ipywidgets jupyterlab-widgets anywidget
@@ -92,7 +100,7 @@ jobs:
       run:
         shell: ${{ matrix.shell }}
     env:
-      PY_PYTHON: "3.12"  # the version that `py` starts
+      PY_PYTHON: "3.15"  # the version that `py` starts
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
@@ -100,6 +108,7 @@ jobs:
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
         with:
           python-version: ${{ env.PY_PYTHON }}
+      # This job sets up no Node.js, so that the installer has to, as on a student's laptop.
       # Command Prompt reports only the last command's status, so each step checks one thing.
       - run: ${{ matrix.python }} -m venv .venv
       - name: Install as the README says
