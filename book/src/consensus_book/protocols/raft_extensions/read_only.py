@@ -8,7 +8,6 @@ from collections import deque
 from typing import Any
 
 from consensus_lab import ProtocolError
-from consensus_lab.model.introspection.new_types import DICTS
 from consensus_lab.model.values.decisions import is_equal
 from consensus_lab.model.values.snapshots import build_set, copy_value
 from consensus_lab.model.values.text import get_fields
@@ -34,7 +33,7 @@ def _list_contents(value: Any) -> Any:
     """Return a state as nested lists, without the items that a defaultdict adds when a missing key is looked up."""
     if isinstance(value, (tuple, list, deque)):
         return [_list_contents(item) for item in value]
-    if isinstance(value, DICTS):
+    if isinstance(value, dict):
         items = [(key, _list_contents(item)) for key, item in value.items()]
         factory = getattr(value, "default_factory", None)
         return [(key, item) for key, item in items if factory is None or item != _list_contents(factory())]
