@@ -68,10 +68,16 @@ def test_old_passes_do_not_count_for_a_changed_exercise(course):
     assert course.hand_in("late", {"bob/a.py": FAIL})["ada"] == EARLIER
 
 
-@pytest.mark.skipif(sys.version_info < (3, 15), reason="lazy imports need Python 3.15")
-def test_module_that_is_imported_lazily_is_part_of_the_version(course):
-    write_file(course.folder / "mine.py", f"lazy import rules\n{EXERCISE}")
+LAZY = pytest.param(
+    "lazy from rules import limits", marks=pytest.mark.skipif(sys.version_info < (3, 15), reason="needs Python 3.15")
+)
+
+
+@pytest.mark.parametrize("statement", ["def check():\n    import rules.limits", LAZY])
+def test_module_that_is_imported_later_is_part_of_the_version(course, statement):
+    write_file(course.folder / "mine.py", f"{statement}\n{EXERCISE}")
+    write_file(course.folder / "rules" / "limits.py", "def read():\n    from .values import LIMIT")
     for version in "first", "second":
-        write_file(course.folder / "rules.py", f"{version} = 1")
+        write_file(course.folder / "rules" / "values.py", f"LIMIT = {version!r}")
         cells = course.hand_in(version, {f"{version}/a.py": PASS})
     assert cells == {"first": EARLIER, "second": "passed"}

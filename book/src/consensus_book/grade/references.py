@@ -9,7 +9,7 @@ from consensus_book.catalog import CATALOG
 from consensus_book.grade.imports import list_modules
 from consensus_book.grade.old_rows import list_old_digests
 from consensus_book.grade.results import UsageError
-from consensus_book.grade.versions import compute_digest
+from consensus_book.grade.versions import compute_digest, read_later_imports
 from consensus_book.grading.exercise import Exercise
 from consensus_lab.model.errors import Failure
 from consensus_lab.model.introspection.source import parse_quietly, read_global
@@ -22,6 +22,7 @@ class Assignment(NamedTuple):
     exercise: Exercise
     folder: Path | None  # of the teacher's file, and so of the files that were handed out
     known: dict[str, Exercise]  # every exercise that students may have had an editor for, by name
+    neighbors: tuple[Path, ...] = ()  # the source files in `folder` that running the teacher's file has imported
     digest: str = "built-in"  # changes with the code of a teacher's exercise
     old_digests: frozenset[str] = frozenset()  # what earlier releases computed for the same code
 
@@ -47,12 +48,12 @@ def load_assignments(references: str) -> list[Assignment]:
 
 
 def _add_digests(assignment: Assignment, folder: Path) -> Assignment:
-    """Add the digests of the code in an exercise's file and the neighbors that it imported."""
+    """Add the digests of the code in an exercise's file and the neighbors that it imports."""
     file, _, variable = assignment.reference.rpartition(":")
-    files = [Path(file), *sorted(each for each in list_modules(folder).values() if each.suffix == ".py")]
+    files = [Path(file).absolute(), *assignment.neighbors]
     trees = [parse_quietly(each.read_bytes()) for each in files]
-    old_digests = frozenset(list_old_digests(variable, trees))
-    return assignment._replace(digest=compute_digest(variable, trees), old_digests=old_digests)
+    digest = compute_digest(variable, [*trees, *read_later_imports(files, trees, folder)])
+    return assignment._replace(digest=digest, old_digests=frozenset(list_old_digests(variable, trees)))
 
 
 def _split(text: str) -> list[str]:
@@ -104,6 +105,7 @@ def load_assignment(reference: str) -> Assignment:
         namespace = runpy.run_path(str(path))
     except Exception as error:
         raise UsageError(f"{file} must run without an error, but it {Failure.from_exception(error)}") from None
+    neighbors = sorted(each for each in list_modules(path.parent).values() if each.suffix == ".py")
     _finish_imports(namespace, path.parent)
     exercises = {name: value for name, value in namespace.items() if isinstance(value, Exercise)}
     if variable not in exercises:
@@ -114,4 +116,4 @@ def load_assignment(reference: str) -> Assignment:
     for module in list_modules(path.parent):
         values += vars(sys.modules[module]).values()
     known = {value.name: value for value in values if isinstance(value, Exercise)}
-    return Assignment(reference, exercises[variable], path.parent, CATALOG | known)
+    return Assignment(reference, exercises[variable], path.parent, CATALOG | known, tuple(neighbors))

@@ -9,9 +9,13 @@ matches it. A hidden file beside the table has the latest digest on its first li
 """
 
 import ast
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
 from hashlib import sha256
 from pathlib import Path
+
+from consensus_book.grade.imports import PACKAGES
+from consensus_lab.model.introspection.source import parse_quietly
 
 
 def compute_digest(variable: str, trees: Sequence[ast.Module]) -> str:
@@ -28,6 +32,38 @@ def _outline(node: object) -> str:
         return f"{type(node).__name__}({node.value!a})"
     fields = [f"{name}={_outline(value)}" for name, value in sorted(ast.iter_fields(node)) if value]
     return f"{type(node).__name__}({','.join(fields)})"
+
+
+def read_later_imports(files: Sequence[Path], trees: Sequence[ast.Module], folder: Path) -> list[ast.Module]:
+    """Return the other modules in a folder that some files import only when they are used, or inside a function."""
+    modules = list(zip(files, trees))
+    seen = set(files)
+    for file, tree in modules:  # The list grows as modules are found.
+        for path in _iter_imported_files(file, tree, folder):
+            if path not in seen:
+                seen.add(path)
+                with suppress(OSError, SyntaxError):  # It isn't a neighbor, or it can't be imported.
+                    modules.append((path, parse_quietly(path.read_bytes())))
+    return [tree for _, tree in modules[len(files) :]]
+
+
+def _iter_imported_files(file: Path, tree: ast.Module, folder: Path) -> Iterator[Path]:
+    """Yield each path at which a file's import statements would look for a module or its packages."""
+    for node in ast.walk(tree):
+        if not isinstance(node, ast.Import | ast.ImportFrom):
+            continue
+        start, package = folder, []
+        if isinstance(node, ast.ImportFrom):
+            package = node.module.split(".") if node.module else []
+            if 0 < node.level <= len(file.parents):
+                start = file.parents[node.level - 1]
+        for alias in node.names:
+            path = start
+            for part in [*package, *alias.name.split(".")]:
+                if path == folder and part in PACKAGES:
+                    break
+                path /= part
+                yield from (path.with_suffix(".py"), path / "__init__.py")
 
 
 class Versions:
