@@ -93,7 +93,7 @@ def test_fuzz_stops_within_a_schedule(monkeypatch):
 
 
 def test_worker_stops_within_a_batch(calls, monkeypatch):
-    monkeypatch.setattr(workers, "_name_process", map(str, count()).__next__)  # so that it acts as another process
+    monkeypatch.setattr(workers, "_name_interpreter", map(str, count()).__next__)  # so that it acts as another process
     monkeypatch.setattr(workers, "_memo", workers.ExitStack())
     with suppress(ProtocolError):
         fuzz(build_vote(), seconds=SECONDS, executor=Inline())

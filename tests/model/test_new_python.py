@@ -320,9 +320,26 @@ def test_sentinel_stays_itself():
 @needs_315
 def test_saved_run_does_not_guess_between_sentinels_of_one_name():
     other = Sentinel("EMPTY")
+    other.__module__ = "elsewhere"
     protocol = create_first_wins(Sentinel("EMPTY"), other)
     with pytest.raises(ProtocolError, match="several sentinels are named 'EMPTY'"):
         Run.from_json(simulate(System(protocol, 2, {0: other}), seed=0).to_json(), protocol)
+
+
+@needs_315
+def test_sentinel_whose_cell_was_run_again_is_refused():
+    marker = Sentinel("EMPTY")
+
+    class Stale(Relay):
+        winner: object = marker
+
+        def receive(self, sender, message):
+            if self.winner is marker:
+                self.decide(message.value)
+
+    marker = Sentinel("EMPTY")
+    with pytest.raises(ProtocolError, match="one sentinel named EMPTY.*rerun the cells"):
+        explore(System(Stale, 2, {0: "red"}))
 
 
 # -- lazy import --

@@ -16,6 +16,7 @@ from typing import Any
 from weakref import WeakKeyDictionary, WeakSet
 
 from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.introspection.new_types import Sentinel
 from consensus_lab.model.introspection.source import copy_function, list_globals
 
 _MODULE_ATTRIBUTES = ("__builtins__", "__file__", "__name__", "__package__", "__loader__", "__spec__")
@@ -79,6 +80,17 @@ def require_one_version(classes: Iterable[type]) -> None:
             raise ProtocolError(
                 f"a system, its runs and its properties must use one version of {cls.__name__}, but it has been "
                 f"defined again; rerun the cells below the one that defines {cls.__name__}"
+            )
+
+
+def require_one_sentinel(values: Iterable[Any]) -> None:
+    """Raise ProtocolError if some code reaches two sentinels of one name, as after a cell was run again."""
+    by_name: dict[tuple[str, str], Any] = {}
+    for value in values:
+        if type(value) is Sentinel and by_name.setdefault((value.__module__, value.__name__), value) is not value:
+            raise ProtocolError(
+                f"a protocol must use one sentinel named {value.__name__}, but it has two; rerun the cells below the "
+                "one that defines it, or give each a name of its own"
             )
 
 

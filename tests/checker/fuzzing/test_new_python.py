@@ -14,8 +14,11 @@ from tests.kernels import run_cells
 pytestmark = pytest.mark.ci
 
 PROTOCOL = """
+{lazy}import xml.sax.saxutils
+from collections import Counter
 from concurrent.futures import ProcessPoolExecutor
 from dataclasses import dataclass
+from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 from consensus_lab import Agreement, Message, Node, System, fuzz
 if TYPE_CHECKING:
@@ -24,9 +27,10 @@ if TYPE_CHECKING:
 type Tree = list[Tree] | str
 type Pair[T] = tuple[T, T]
 EMPTY = {empty}
+WEIGHTS = MappingProxyType(Counter())
 
 @dataclass(frozen=True)
-class Block[T]:
+class Block[T: Hashable | Block, U = int]:
     value: Hashable
     parent: Block[T] | None = None
 
@@ -49,10 +53,13 @@ class Chain(Node):
 
     def receive(self, sender: int, message: Offer):
         assert self.last is message.marker[0] is EMPTY
+        assert WEIGHTS[xml.sax.saxutils.escape("<")] == 0
         self.tip = Link(Block[str](message.value), self.tip)
         self.table = self.table | {{sender: message.value}}
         self.decide(message.value)
 """
+OLD = {"lazy": "", "empty": None, "mapping": "dict"}
+NEW = {"lazy": "lazy ", "empty": 'sentinel("EMPTY")', "mapping": "frozendict"}
 COMPARISON = """
 system = System(Chain, 3, {0: "red"})
 with ProcessPoolExecutor(1) as pool:
@@ -62,13 +69,12 @@ print(results[0] == results[1], "no violation found" in results[0])
 
 
 def test_notebook_s_protocol_reaches_the_workers():
-    is_new = sys.version_info >= (3, 15)
-    source = PROTOCOL.format(empty='sentinel("EMPTY")' if is_new else None, mapping="frozendict" if is_new else "dict")
+    source = PROTOCOL.format_map(NEW if sys.version_info >= (3, 15) else OLD)
     assert run_cells(source, COMPARISON).split() == ["True", "True"]
 
 
 def test_script_without_a_main_guard_is_told_so(tmp_path):
-    (tmp_path / "search.py").write_text(PROTOCOL.format(empty=None, mapping="dict") + COMPARISON)
+    (tmp_path / "search.py").write_text(PROTOCOL.format_map(OLD) + COMPARISON)
     process = subprocess.run([sys.executable, "search.py"], cwd=tmp_path, capture_output=True, text=True)
     errors = [line for line in process.stderr.splitlines() if "ProtocolError:" in line]
     assert 'if __name__ == "__main__":' in errors[-1]
