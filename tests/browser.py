@@ -18,7 +18,17 @@ from tests.prerequisites import NO_BROWSER, skip_or_fail
 from tools.serve import Handler
 
 ROOT = Path(__file__).resolve().parents[1]
+# Chromium draws its address bar with web pages, which cost a second of CPU time in each new context. It reads only the
+# last --disable-features, so the list goes on with those that Playwright disables.
+DISABLED_FEATURES = (
+    "InitialWebUI", "WebUIOmniboxAimPopup", "WebUIOmniboxFullPopup", "WebUIOmniboxPopup", "WebUIReloadButton",
+    "AimEnabled", "AvoidCorsURLLoaderRestartOnRedirect", "AvoidUnnecessaryBeforeUnloadCheckSync",
+    "DestroyProfileOnBrowserClose", "HttpsFirstBalancedModeAutoEnable", "HttpsUpgrades", "LensOverlay", "MediaRouter",
+    "NetworkTimeServiceQuerying", "OptimizationHints", "PaintHolding", "PreconnectToSearch",
+    "SuppressFullscreenFromUnfocusedView", "ThirdPartyStoragePartitioning",
+)  # fmt: skip
 CHROMIUM_FLAGS = (
+    f"--disable-features={','.join(DISABLED_FEATURES)}",
     "--disable-gpu",
     "--disable-quic",
     "--disable-smooth-scrolling",  # An animated scroll stops short if a widget mounts on the way.
@@ -300,6 +310,8 @@ MARK_DISTINCT_STYLES = """([within, known]) => {
     axe.configure({ rules: [
         { id: "color-contrast", selector: "[data-sampled]" },
         { id: "link-in-text-block", selector: "a[href][data-sampled]" },
+        // In a diagram, a node or a message is named in words, such as "A to B" where it shows an arrow.
+        { id: "label-content-name-mismatch", selector: ":not(svg *)" },
     ] });
     return [...seen];
 }"""

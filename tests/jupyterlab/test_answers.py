@@ -26,6 +26,7 @@ from tests.jupyterlab.files import (
 SAMPLE = Path(__file__).with_name("answered_v1.ipynb")
 IMPORT = "from consensus_book.widgets import Exercise, YourProtocol\n"
 EXERCISE = f"{IMPORT}Exercise('off_by_one')"
+EDITORS = ".jp-Notebook:visible .cl-exercise"  # Another tab's panel counts as visible, but its contents don't.
 DRAFT_KEY = "consensus-lab exercise off_by_one"
 
 
@@ -55,14 +56,14 @@ def encode(**answers):
 
 
 def find_editor(page, index=0):
-    editor = page.locator(".jp-NotebookPanel:visible .cl-exercise").nth(index)
+    editor = page.locator(EDITORS).nth(index)
     editor.scroll_into_view_if_needed()
     editor.locator(".cm-editor").wait_for()
     return editor
 
 
 def run_editor(page):
-    run(page, ".jp-NotebookPanel:visible .cl-exercise")
+    run(page, EDITORS)
     return find_editor(page)
 
 
