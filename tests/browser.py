@@ -310,8 +310,9 @@ MARK_DISTINCT_STYLES = """([within, known]) => {
     axe.configure({ rules: [
         { id: "color-contrast", selector: "[data-sampled]" },
         { id: "link-in-text-block", selector: "a[href][data-sampled]" },
-        // In a diagram, a node or a message is named in words, such as "A to B" where it shows an arrow.
-        { id: "label-content-name-mismatch", selector: ":not(svg *)" },
+        // These have names that describe them, and don't repeat all of their text: a diagram's nodes and messages, a
+        // mission's button, and the toggles of the puzzle about majorities.
+        { id: "label-content-name-mismatch", selector: ":not(svg *, [data-mission], .cl-voters button)" },
     ] });
     return [...seen];
 }"""
