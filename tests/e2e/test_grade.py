@@ -3,7 +3,7 @@
 from playwright.sync_api import expect
 
 from consensus_book.exercises import CATALOG
-from consensus_book.grade.pages import save_page
+from consensus_book.grade.records.pages import save_page
 from tests.book_package.grading.answers import check_code
 
 

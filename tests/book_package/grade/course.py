@@ -5,8 +5,8 @@ from hashlib import sha256
 from unittest.mock import patch
 
 from consensus_book.grade import __main__ as command
-from consensus_book.grade import feedback
-from consensus_book.grade.marking import Mark
+from consensus_book.grade.records import feedback
+from consensus_book.grade.running.marking import Mark
 from tests.book_package.grade.homework import build_zip, read_records, write_file, write_files
 
 PASS, FAIL, ERROR, EMPTY = "passed", "violated", "error", "not_graded"

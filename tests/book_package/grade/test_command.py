@@ -10,7 +10,7 @@ import pytest
 from nbclient import NotebookClient
 
 from consensus_book.chapters.consensus import exercises
-from consensus_book.grade.tables import to_cell
+from consensus_book.grade.text import to_cell
 from tests.book_package.grade.homework import (
     build_notebook,
     grade_source,

@@ -8,10 +8,10 @@ import pytest
 from ipywidgets.widgets import widget
 
 from consensus_book.exercises import CATALOG
-from consensus_book.grade import files
-from consensus_book.grade.answers import find_named_exercises
-from consensus_book.grade.files import EMPTY_FOLDER, Entry, list_files
-from consensus_book.grade.pages import save_page
+from consensus_book.grade.finding import files
+from consensus_book.grade.finding.answers import find_named_exercises
+from consensus_book.grade.finding.files import EMPTY_FOLDER, Entry, list_files
+from consensus_book.grade.records.pages import save_page
 from consensus_book.grade.results import UsageError
 from tests.book_package.grade.homework import build_zip, write_file, write_files
 from tests.book_package.grading.answers import check_code, read_solution

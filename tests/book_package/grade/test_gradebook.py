@@ -7,7 +7,7 @@ import nbformat
 import pytest
 
 from consensus_book.exercises import CATALOG
-from consensus_book.grade.others import find_other_exercise
+from consensus_book.grade.finding.other_exercises import find_other_exercise
 from tests.book_package.grade.homework import (
     MISTAKE,
     build_zip,

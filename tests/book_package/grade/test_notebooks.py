@@ -11,8 +11,8 @@ from nbclient import NotebookClient
 from nbconvert import PythonExporter
 
 from consensus_book.exercises import CATALOG
-from consensus_book.grade.answers import Cell
-from consensus_book.grade.cells import find_examples, select_cells
+from consensus_book.grade.finding.answers import Cell
+from consensus_book.grade.finding.cells import find_examples, select_cells
 from consensus_book.grade.results import VERDICTS
 from tests.book_package.grade.homework import (
     MISTAKE,
@@ -228,7 +228,9 @@ def test_grader_knows_every_example_that_the_book_checks():
         sources = ["".join(cell["source"]) for cell in read_page(path)["cells"] if cell["cell_type"] == "code"]
         checked = re.findall(r"CATALOG\[.*?\]\.check\((\w+)", "\n".join(sources))
         known = find_examples([Cell(number, source) for number, source in enumerate(sources)])
-        assert set(checked) <= set(known), f"copy the class that {path.name} checks to EXAMPLES in grade/cells.py"
+        assert set(checked) <= set(known), (
+            f"copy the class that {path.name} checks to EXAMPLES in grade/finding/cells.py"
+        )
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-from consensus_book.grade.versions import compute_digest
+from consensus_book.grade.records.versions import compute_digest
 from tests.book_package.grade.course import FAIL, PASS
 from tests.book_package.grade.homework import read_records, write_file, write_records
 

@@ -9,7 +9,7 @@ from contextlib import suppress
 import psutil
 import pytest
 
-from consensus_book.grade.limits import MAX_WRITTEN_SIZE
+from consensus_book.grade.running.limits import MAX_WRITTEN_SIZE
 from tests.book_package.grade.homework import (
     MISTAKE,
     grade_source,
@@ -96,7 +96,7 @@ def test_worker_leaves_no_process_and_writes_no_huge_file(tmp_path):
 
 
 def test_worker_that_cannot_start_is_a_grader_error(tmp_path, monkeypatch):
-    write_file(tmp_path / "sitecustomize.py", "import sys\nsys.modules['consensus_book.grade.shell'] = None")
+    write_file(tmp_path / "sitecustomize.py", "import sys\nsys.modules['consensus_book.grade.running.shell'] = None")
     monkeypatch.setenv("PYTHONPATH", str(tmp_path))
     stored = store_answers(**{EXERCISE: MISTAKE})
     write_file(tmp_path / "a.ipynb", write_notebook(RIGHT + write_check("FirstValue"), stored=stored))
@@ -108,7 +108,7 @@ def test_worker_that_cannot_start_is_a_grader_error(tmp_path, monkeypatch):
 def test_shell_starts_even_if_ipython_runs_a_magic_first(tmp_path):
     """IPython 9.15 and older run ``%colors`` while they start."""
     code = """
-from consensus_book.grade.shell import GradingShell, create_shell
+from consensus_book.grade.running.shell import GradingShell, create_shell
 def init_magics(self):
     super(GradingShell, self).init_magics()
     self.run_line_magic("colors", self.colors)

@@ -119,10 +119,3 @@ def _read_lines(path: Path) -> list[list[str]]:
 
 def _describe_access(path: Path, error: OSError) -> str:
     return f"{path} must be writable, got the error {error.strerror!r}; close it in any other program, and grade again"
-
-
-def to_cell(text: str) -> str:
-    """Return a student's text in a form that neither a terminal nor a spreadsheet will interpret."""
-    text = "".join(character if character.isprintable() else " " for character in text).strip()
-    # A spreadsheet reads a cell that starts with one of these characters as a formula, unless a quote comes first.
-    return f"'{text}" if text.startswith(("=", "+", "-", "@")) else text

@@ -6,10 +6,10 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from consensus_book.catalog import CATALOG
-from consensus_book.grade.imports import list_modules
-from consensus_book.grade.old_rows import list_old_digests
+from consensus_book.grade.records.old_formats import list_old_digests
+from consensus_book.grade.records.versions import compute_digest, read_later_imports
 from consensus_book.grade.results import UsageError
-from consensus_book.grade.versions import compute_digest, read_later_imports
+from consensus_book.grade.running.imports import list_modules
 from consensus_book.grading.exercise import Exercise
 from consensus_lab.model.errors import Failure
 from consensus_lab.model.introspection.source import parse_quietly, read_global

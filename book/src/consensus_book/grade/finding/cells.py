@@ -11,7 +11,7 @@ from collections.abc import Collection
 
 from IPython.core.inputtransformer2 import TransformerManager
 
-from consensus_book.grade.answers import Cell
+from consensus_book.grade.finding.answers import Cell
 from consensus_book.grading.submission import MAX_CODE_LENGTH
 
 DYNAMIC = ("eval", "exec", "getattr", "import_module", "run_path", "%run")  # These can call anything.

@@ -5,9 +5,9 @@ from collections.abc import Callable
 from hashlib import sha256
 from pathlib import Path, PurePosixPath
 
-from consensus_book.grade.gradebook import Gradebook
-from consensus_book.grade.grades import Grade
-from consensus_book.grade.pages import save_page, to_file_name
+from consensus_book.grade.records.gradebook import Gradebook
+from consensus_book.grade.records.grades import Grade
+from consensus_book.grade.records.pages import save_page, to_file_name
 from consensus_book.grade.results import Result
 
 INDEX_FILE = "index.txt"

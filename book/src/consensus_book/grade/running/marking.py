@@ -15,15 +15,15 @@ from pathlib import PurePosixPath
 from threading import Event
 from typing import NamedTuple
 
-from consensus_book.grade.answers import METADATA_VERSION, Answer, Cell, find_named_exercises, read_answer
-from consensus_book.grade.cells import find_definitions, find_examples, is_same_code, select_cells
-from consensus_book.grade.files import MAX_FILE_SIZE, Entry, describe_file
-from consensus_book.grade.jobs import CellJob, Job
-from consensus_book.grade.others import find_other_exercise
-from consensus_book.grade.references import Assignment
+from consensus_book.grade.finding.answers import METADATA_VERSION, Answer, Cell, find_named_exercises, read_answer
+from consensus_book.grade.finding.cells import find_definitions, find_examples, is_same_code, select_cells
+from consensus_book.grade.finding.files import MAX_FILE_SIZE, Entry, describe_file
+from consensus_book.grade.finding.other_exercises import find_other_exercise
+from consensus_book.grade.finding.submissions import Submission
 from consensus_book.grade.results import Result, add_note, refuse, skip
-from consensus_book.grade.submissions import Submission
-from consensus_book.grade.workers import Ending, run_job
+from consensus_book.grade.running.jobs import CellJob, Job
+from consensus_book.grade.running.references import Assignment
+from consensus_book.grade.running.workers import Ending, run_job
 from consensus_book.grading.submission import MAX_CODE_LENGTH, NO_PROTOCOL
 
 DEFINITION = re.compile(r"^[ \t]*(class|def) ", re.MULTILINE)
@@ -103,7 +103,7 @@ class Task:
             has_stored_answer=self._has_stored_answer,
         )
         ending = run_job(job, self._submission.own_files, self._seconds, self._stop)
-        self._imports = ending.report["imports"]
+        self._imports = ending.progress["imports"]
         return ending
 
     @cached_property
@@ -111,8 +111,8 @@ class Task:
         return not self._is_script and (self._answer.code is not None or bool(self._answer.newer_version))
 
     def _grade_code(self, code: str) -> Result:
-        report, failure = self._run_job([], code)
-        return report["result"] or failure
+        progress, failure = self._run_job([], code)
+        return progress["result"] or failure
 
     def _grade_script(self) -> Result:
         code = self._answer.code or ""
@@ -136,35 +136,35 @@ class Task:
         notes = []
         stoppage = None
         while not self._stop.is_set():
-            report, failure = self._run_job(cells)
+            progress, failure = self._run_job(cells)
             if failure["kind"] == "grader_error":  # No cell has run, so nothing else may be graded in their place.
                 return self._accept(failure, [])
-            errors = [add_note(each["result"], f"That is in code cell {each['cell']}.") for each in report["errors"]]
-            if report["checked"] == cells[-1].number:
-                result = report["result"] or failure
+            errors = [add_note(each["result"], f"That is in code cell {each['cell']}.") for each in progress["errors"]]
+            if progress["checked"] == cells[-1].number:
+                result = progress["result"] or failure
                 if result.get("class_name") in self._examples:
                     return errors[0] if errors else self._accept(result, ["This class is the book's own example."])
                 return self._accept(result, notes)
 
-            unfinished = [] if report["has_finished"] else [cell for cell in cells if cell.number >= report["cell"]]
+            unfinished = [] if progress["has_finished"] else [cell for cell in cells if cell.number >= progress["cell"]]
             if unfinished:
                 stuck, *rest = unfinished
                 stoppage = stoppage or add_note(failure, f"That is in code cell {stuck.number}.")
                 notes.append(f"Code cell {stuck.number} didn't finish.")
-                if rest and report["checked"] != stuck.number and not DEFINITION.search(stuck.source):
+                if rest and progress["checked"] != stuck.number and not DEFINITION.search(stuck.source):
                     # As after an error, the later cells go on. This one defines nothing that they could be missing.
                     cells = [cell for cell in cells if cell is not stuck]
                     continue
-            if not report["checked"]:
+            if not progress["checked"]:
                 return stoppage or next(iter(errors), None)
             if stoppage and any(
                 self._name in cell.source for cell in unfinished
             ):  # A newer class may be checked there.
                 return self._accept(stoppage, [])
             # The cells after the last check may have changed what its class means, so start again without them.
-            later = [each["cell"] for each in report["errors"] if each["cell"] > report["checked"]]
+            later = [each["cell"] for each in progress["errors"] if each["cell"] > progress["checked"]]
             notes += [f"Code cell {number} comes after this check, and raised an error." for number in later[:1]]
-            cells = [cell for cell in cells if cell.number <= report["checked"]]
+            cells = [cell for cell in cells if cell.number <= progress["checked"]]
         return stoppage
 
     def _accept(self, result: Result, notes: list[str]) -> Result:

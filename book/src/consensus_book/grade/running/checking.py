@@ -18,12 +18,12 @@ from traceback import walk_tb
 from typing import Any
 
 from consensus_book.catalog import CATALOG
-from consensus_book.grade.imports import list_modules, prefer_own_files
-from consensus_book.grade.installers import disable_installers
-from consensus_book.grade.jobs import JOB_FILE, PULSE_FILE, REPORT_FILE, WORK_FOLDER, Job, create_report
-from consensus_book.grade.limits import limit_process
-from consensus_book.grade.references import load_assignment
 from consensus_book.grade.results import NoResult, Result, add_note
+from consensus_book.grade.running.imports import list_modules, prefer_own_files
+from consensus_book.grade.running.installers import disable_installers
+from consensus_book.grade.running.jobs import JOB_FILE, PROGRESS_FILE, PULSE_FILE, WORK_FOLDER, Job, create_progress
+from consensus_book.grade.running.limits import limit_process
+from consensus_book.grade.running.references import load_assignment
 from consensus_book.grading.editor.check_result import encode_error, encode_outcome
 from consensus_book.grading.editor.checking import check_code, read_check_request
 from consensus_book.grading.editor.targets import ExerciseTarget
@@ -81,7 +81,7 @@ class Worker:
     def __init__(self, folder: Path) -> None:
         self._folder = folder
         self._job: Job = json.loads((folder / JOB_FILE).read_bytes())
-        self._report = create_report()
+        self._progress = create_progress()
         self._has_own_check = False  # of a class that isn't one of the book's examples
         # The teacher's exercise is loaded before any of the student's files can be.
         assignment = load_assignment(self._job["reference"])
@@ -117,7 +117,7 @@ class Worker:
             self._run_cells()
         else:
             self._check_code()
-        self._report["has_finished"] = True
+        self._progress["has_finished"] = True
         self._save()
 
     def _check_code(self) -> None:
@@ -128,7 +128,7 @@ class Worker:
         self._start_clock()
         request = json.dumps({"type": "check", "code": self._job["code"]})
         reply = json.loads(handle_json(request, lambda request: check_code(target, read_check_request(request))))
-        self._report["result"] = _blame_grader(reply["error"]) if "error" in reply else reply["check"]
+        self._progress["result"] = _blame_grader(reply["error"]) if "error" in reply else reply["check"]
 
     def _start_clock(self) -> None:
         """Tell the grader that some of the student's code starts now."""
@@ -137,7 +137,9 @@ class Worker:
             pulse.write(b".")
 
     def _create_shell(self) -> Any:
-        from consensus_book.grade.shell import create_shell  # Most .py files are graded sooner than IPython loads.
+        from consensus_book.grade.running.shell import (
+            create_shell,  # Most .py files are graded sooner than IPython loads.
+        )
 
         shell = create_shell(str(self._folder))
         builtins.__dict__["get_ipython"] = shell.get_ipython
@@ -148,7 +150,7 @@ class Worker:
         sys.path.append("")  # for a cell that changes the working directory
         shell.events.register("post_run_cell", self._record_error)  # %%capture runs a cell within a cell.
         for cell in self._job["cells"]:
-            self._report["cell"] = cell["number"]
+            self._progress["cell"] = cell["number"]
             self._save()
             self._start_clock()
             shell.line_offset = cell["offset"]
@@ -166,7 +168,7 @@ class Worker:
             # The cell's own line comes first, unless that is the line of %%time.
             file = next((file for file in files if file.startswith("<timed ")), files[0] if files else "")
             result = _explain(error, file)
-        self._report["errors"].append({"cell": self._report["cell"], "result": result})
+        self._progress["errors"].append({"cell": self._progress["cell"], "result": result})
 
     def _intercept(self, exercise: Exercise, protocol: Any, namespace: Mapping[str, Any] | None) -> Any:
         """Take the place of `Exercise.check`."""
@@ -178,10 +180,10 @@ class Worker:
         if is_example and (self._has_own_check or self._job["has_stored_answer"]):
             return deferred
         self._has_own_check = not is_example
-        self._report["checked"] = self._report["cell"]
-        self._report["result"] = None
+        self._progress["checked"] = self._progress["cell"]
+        self._progress["result"] = None
         self._save()
-        if self._report["cell"] != cells[-1]["number"]:
+        if self._progress["cell"] != cells[-1]["number"]:
             return deferred
         outcome = self._grade(protocol, namespace)
         return outcome if exercise is self._exercise else deferred  # The student's version may lack some cases.
@@ -208,15 +210,15 @@ class Worker:
     def _save_result(self, result: Any, protocol: Any) -> None:
         if is_protocol(protocol):
             result["class_name"] = protocol.__name__
-        self._report["result"] = result
+        self._progress["result"] = result
         self._save()
 
     def _save(self) -> None:
         files = [file for folder in self._own_folders for file in list_modules(folder).values()]
-        self._report["imports"] = [file.relative_to(self._work).as_posix() for file in files]
-        draft = self._folder / f"{REPORT_FILE}.new"
-        draft.write_text(json.dumps(self._report, ensure_ascii=False), encoding="utf-8", errors="replace")
-        draft.replace(self._folder / REPORT_FILE)
+        self._progress["imports"] = [file.relative_to(self._work).as_posix() for file in files]
+        draft = self._folder / f"{PROGRESS_FILE}.new"
+        draft.write_text(json.dumps(self._progress, ensure_ascii=False), encoding="utf-8", errors="replace")
+        draft.replace(self._folder / PROGRESS_FILE)
 
 
 def _list_files(error: BaseException) -> list[str]:

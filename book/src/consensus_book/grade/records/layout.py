@@ -8,10 +8,10 @@ from typing import NamedTuple
 
 from filelock import FileLock, Timeout
 
-from consensus_book.grade.grades import GRADES_FILE, GradeTable
+from consensus_book.grade.records.grades import GRADES_FILE, GradeTable
+from consensus_book.grade.records.tables import read_table
+from consensus_book.grade.records.versions import Versions
 from consensus_book.grade.results import VERDICTS, UsageError
-from consensus_book.grade.tables import read_table
-from consensus_book.grade.versions import Versions
 
 GRADEBOOK_FILE = "gradebook.csv"
 FEEDBACK_FOLDER = "feedback"

@@ -11,23 +11,23 @@ from tempfile import TemporaryDirectory
 from threading import Event
 from typing import NamedTuple
 
-from consensus_book.grade.files import Entry, copy_files
-from consensus_book.grade.jobs import (
+from consensus_book.grade.finding.files import Entry, copy_files
+from consensus_book.grade.results import NoResult
+from consensus_book.grade.running.jobs import (
     JOB_FILE,
     LOG_FILE,
+    PROGRESS_FILE,
     PULSE_FILE,
-    REPORT_FILE,
     WORK_FOLDER,
     Job,
-    Report,
-    create_report,
+    Progress,
+    create_progress,
 )
-from consensus_book.grade.results import NoResult
 from consensus_lab.checker.search.deadline import Deadline
 
 POLL_SECONDS = 0.05
 START_SECONDS = 120  # for loading the teacher's exercise, which isn't the student's time
-WORKER = "import sys; from consensus_book.grade.checking import run_worker; run_worker(sys.argv[1])"
+WORKER = "import sys; from consensus_book.grade.running.checking import run_worker; run_worker(sys.argv[1])"
 ENVIRONMENT = {
     "PYTHONHASHSEED": "0",  # Sets iterate in the same order in every run.
     "MPLBACKEND": "agg",  # A plot opens no window.
@@ -39,8 +39,8 @@ ENVIRONMENT = {
 class Ending(NamedTuple):
     """How a worker ended."""
 
-    report: Report
-    failure: NoResult  # why the worker stopped, for when the report lacks what the job was to find out
+    progress: Progress
+    failure: NoResult  # why the worker stopped, for when its progress lacks what the job was to find out
 
 
 def run_job(job: Job, files: list[Entry], seconds: float, stop: Event) -> Ending:
@@ -53,10 +53,10 @@ def run_job(job: Job, files: list[Entry], seconds: float, stop: Event) -> Ending
         copy_files(files, folder / WORK_FOLDER)
         failure = _supervise(folder, seconds, stop)
         try:
-            report = json.loads((folder / REPORT_FILE).read_bytes())
+            progress = json.loads((folder / PROGRESS_FILE).read_bytes())
         except OSError, ValueError:
-            report = create_report()
-        return Ending(report, failure)
+            progress = create_progress()
+        return Ending(progress, failure)
 
 
 def _supervise(folder: Path, seconds: float, stop: Event) -> NoResult:

@@ -9,12 +9,12 @@ import re
 from collections import defaultdict
 from collections.abc import Collection
 
-from consensus_book.grade.grades import GradeTable
-from consensus_book.grade.layout import STUDENT, Layout
+from consensus_book.grade.finding.students import to_name
+from consensus_book.grade.records.grades import GradeTable
+from consensus_book.grade.records.layout import STUDENT, Layout
+from consensus_book.grade.records.standings import PASSED, Standing, list_standings
+from consensus_book.grade.records.tables import Row, read_table
 from consensus_book.grade.results import VERDICTS
-from consensus_book.grade.standings import PASSED, Standing, list_standings
-from consensus_book.grade.students import to_name
-from consensus_book.grade.tables import Row, read_table
 
 KEY = "gradebook_row"  # as in an exercise's table
 NUMBER = re.compile(r"\d+(\.\d+)?(e\+?\d+)?", re.IGNORECASE)

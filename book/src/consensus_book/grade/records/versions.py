@@ -3,9 +3,10 @@
 The digest covers syntax trees, so comments and layout don't count. It is the same on every Python, because it leaves
 out each field of a tree that is empty or zero, as the fields that a newer Python adds are in older code.
 
-Version 3 of ``grades.csv`` may also have *old digests*, which `old_rows` computes. The same code has several, and two
-exercises that differ only inside a string may share one. So an old digest is tied for good to the first version that
-matches it. A hidden file beside the table has the latest digest on its first line, and then a line for each such pair.
+Version 3 of ``grades.csv`` may also have *old digests*, which `old_formats` computes. The same code has several, and
+two exercises that differ only inside a string may share one. So an old digest is tied for good to the first version
+that matches it. A hidden file beside the table has the latest digest on its first line, and then a line for each such
+pair.
 """
 
 import ast
@@ -14,7 +15,7 @@ from contextlib import suppress
 from hashlib import sha256
 from pathlib import Path
 
-from consensus_book.grade.imports import PACKAGES
+from consensus_book.grade.running.imports import PACKAGES
 from consensus_lab.model.introspection.source import parse_quietly
 
 

@@ -11,10 +11,17 @@ from contextlib import ExitStack
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
-from consensus_book.grade.files import Entry, describe_file, is_collection, list_files
+from consensus_book.grade.finding.files import Entry, describe_file, is_collection, list_files
+from consensus_book.grade.finding.students import (
+    SUFFIX,
+    find_wrapper,
+    is_anonymous,
+    match_site,
+    name_students,
+    require_text,
+)
 from consensus_book.grade.results import UsageError
-from consensus_book.grade.students import SUFFIX, find_wrapper, is_anonymous, match_site, name_students, require_text
-from consensus_book.grade.tables import to_cell
+from consensus_book.grade.text import to_cell
 
 UNCLEAR = "must clearly be a class or a student, but may be either. For a student, add --student NAME."
 

@@ -13,9 +13,9 @@ from copy import deepcopy
 from hashlib import sha256
 from pathlib import PurePosixPath
 
-from consensus_book.grade.files import EMPTY_FOLDER
+from consensus_book.grade.finding.files import EMPTY_FOLDER
+from consensus_book.grade.finding.students import SUFFIX, find_wrapper, match_site, name_students
 from consensus_book.grade.results import VERDICTS
-from consensus_book.grade.students import SUFFIX, find_wrapper, match_site, name_students
 
 REMARK = re.compile(r" \(replaced( \d+)?\)$")  # which version 2 added to a file's name
 LEFT_OUT = re.compile(r"\w+=(\[\]|Load\(\))|, ")  # of the text that an old digest covers

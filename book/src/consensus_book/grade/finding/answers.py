@@ -7,7 +7,7 @@ from hashlib import sha256
 from importlib.util import decode_source
 from typing import Any, NamedTuple
 
-from consensus_book.grade.files import MAX_FILE_SIZE, Entry
+from consensus_book.grade.finding.files import MAX_FILE_SIZE, Entry
 from consensus_book.grade.results import NoResult, refuse, skip
 from consensus_lab.model.errors import format_error
 

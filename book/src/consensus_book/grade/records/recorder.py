@@ -1,4 +1,4 @@
-"""Save the marks of one command as they come, and print them.
+"""Save the marks of one command as they come.
 
 A student's rows wait for the last of their files, since only then is it known which are helper modules.
 """
@@ -8,18 +8,19 @@ from collections.abc import Collection, Mapping, Sequence
 from os.path import relpath
 from pathlib import Path, PurePosixPath
 
-from consensus_book.grade.answers import find_named_exercises
-from consensus_book.grade.feedback import Feedback
-from consensus_book.grade.gradebook import Gradebook
-from consensus_book.grade.grades import GRADES_FILE, Grade, GradeTable, build_grade
-from consensus_book.grade.layout import STUDENT, Layout
-from consensus_book.grade.marking import Mark
+from consensus_book.grade.finding.answers import find_named_exercises
+from consensus_book.grade.finding.submissions import Submission
+from consensus_book.grade.records.feedback import Feedback
+from consensus_book.grade.records.gradebook import Gradebook
+from consensus_book.grade.records.grades import Grade, GradeTable, build_grade
+from consensus_book.grade.records.layout import Layout
+from consensus_book.grade.records.standings import PASSED
 from consensus_book.grade.results import UsageError
-from consensus_book.grade.standings import PASSED
-from consensus_book.grade.submissions import Submission
+from consensus_book.grade.running.marking import Mark
+from consensus_book.grade.text import align
 
 
-class Report:
+class Recorder:
     """The grades of one command. `tables` are those of its exercises."""
 
     def __init__(self, layout: Layout, tables: Mapping[str, GradeTable], submissions: Sequence[Submission]) -> None:
@@ -52,7 +53,7 @@ class Report:
                 self.grades += rows
         except UsageError as error:
             unsaved = [each for each in grades if each not in self.grades]
-            lines = _align([[each.student, each.graded_for, each.file, each.verdict] for each in unsaved])
+            lines = align([[each.student, each.graded_for, each.file, each.verdict] for each in unsaved])
             raise UsageError(f"{error}. Grading stopped before these grades were saved:\n{lines}") from None
         for each, grade in zip(marks, grades):
             if grade.page:
@@ -78,46 +79,3 @@ class Report:
         for student in sorted(gradebook.students):
             self._feedback.update_index(student, gradebook)
         return gradebook
-
-
-def print_grades(grades: Sequence[Grade]) -> None:
-    """Print a line for each file, and a summary."""
-    grades = sorted(grades, key=lambda grade: PurePosixPath(grade.file))
-    print(_align([[grade.file, f"{grade.verdict:12}", grade.class_name, grade.headline] for grade in grades]))
-    print(f"\n{sum(grade.verdict == PASSED for grade in grades)} of {len(grades)} passed.\n")
-
-
-def print_gradebook(gradebook: Gradebook, students: Collection[str]) -> None:
-    """Print some students' rows."""
-    rows = [list(gradebook.describe(student).values()) for student in sorted(students) if student]
-    print(_align([[STUDENT, *gradebook.columns, PASSED], *rows]), end="\n\n")
-
-
-def print_notices(gradebook: Gradebook, exercises: Collection[str], grades: Sequence[Grade]) -> None:
-    """Name the files that count for nothing, the students with both a pass and a failure, and what to grade again."""
-    skipped = {each.file for each in grades} - {each.file for each in grades if each.student and each.code_digest}
-    _print_list("These were skipped. If one should count, unpack or rename it, in its student's folder:", skipped)
-    for exercise, column in gradebook.columns.items():
-        passed = {student: standing.attempts for student, standing in column.items() if standing.text == PASSED}
-        mixed = [student for student, attempts in passed.items() if any(each.verdict != PASSED for each in attempts)]
-        if exercise in exercises:
-            _print_list(f"These students have both a pass and a failure in {exercise}, and the pass counts:", mixed)
-        _print_list(
-            f"{exercise} has changed, so these attempts don't count. If a file has moved, grade it with "
-            f"--student NAME. If it is gone, delete its row in {GRADES_FILE}. Otherwise, grade them again:",
-            {
-                f"{row.student}: {row.file}, from {row.find_source(gradebook.layout.folders[exercise])}"
-                for each in column.values()
-                for row in each.pending
-            },
-        )
-
-
-def _print_list(heading: str, items: Collection[str]) -> None:
-    if items:
-        print(heading, *sorted(items), sep="\n  ", end="\n\n")
-
-
-def _align(rows: list[list[str]]) -> str:
-    widths = [max(map(len, column)) for column in zip(*rows)]
-    return "\n".join("  ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in rows)

@@ -7,7 +7,7 @@ from pathlib import PurePosixPath
 from unicodedata import normalize
 
 from consensus_book.grade.results import UsageError
-from consensus_book.grade.tables import to_cell
+from consensus_book.grade.text import to_cell
 
 # The names that the book and its teaching guide give to files and folders.
 GUIDE_NAMES = ("challenges", "handout", "homework", "hw", "kitchen", "late", "submissions")

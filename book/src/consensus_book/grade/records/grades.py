@@ -5,13 +5,14 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from consensus_book.grade.files import is_collection
-from consensus_book.grade.marking import Mark
-from consensus_book.grade.old_rows import upgrade_rows
+from consensus_book.grade.finding.files import is_collection
+from consensus_book.grade.finding.students import to_name
+from consensus_book.grade.finding.submissions import Source
+from consensus_book.grade.records.old_formats import upgrade_rows
+from consensus_book.grade.records.tables import Row, read_stamp, read_table
 from consensus_book.grade.results import VERDICTS
-from consensus_book.grade.students import to_name
-from consensus_book.grade.submissions import Source
-from consensus_book.grade.tables import Row, read_stamp, read_table, to_cell
+from consensus_book.grade.running.marking import Mark
+from consensus_book.grade.text import to_cell
 
 GRADES_FILE = "grades.csv"
 REQUIRED = ("file", "verdict")

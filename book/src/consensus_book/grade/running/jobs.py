@@ -5,7 +5,7 @@ from typing import TypedDict
 from consensus_book.grade.results import Result
 
 JOB_FILE = "job.json"
-REPORT_FILE = "report.json"
+PROGRESS_FILE = "progress.json"
 PULSE_FILE = "pulse"  # grows as the student's code or one of its cells starts, which gives the worker more time
 LOG_FILE = "log"  # the worker's standard error, until the student's code starts
 WORK_FOLDER = "work"  # has the copy of the student's files
@@ -37,7 +37,7 @@ class CellError(TypedDict):
     result: Result
 
 
-class Report(TypedDict):
+class Progress(TypedDict):
     """How far a worker has come. It is saved at each step, since the worker may be killed at any."""
 
     cell: int  # the number of the latest cell to start, or 0
@@ -48,6 +48,6 @@ class Report(TypedDict):
     has_finished: bool
 
 
-def create_report() -> Report:
-    """Return the report of a worker that has done nothing yet."""
-    return Report(cell=0, checked=0, result=None, errors=[], imports=[], has_finished=False)
+def create_progress() -> Progress:
+    """Return the progress of a worker that has done nothing yet."""
+    return Progress(cell=0, checked=0, result=None, errors=[], imports=[], has_finished=False)

@@ -5,7 +5,7 @@ from collections import defaultdict
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
-from consensus_book.grade.grades import Grade
+from consensus_book.grade.records.grades import Grade
 from consensus_book.grade.results import VERDICTS
 
 PASSED = VERDICTS["passed"]
