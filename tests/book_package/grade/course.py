@@ -11,6 +11,7 @@ from tests.book_package.grade.homework import build_zip, read_records, write_fil
 
 PASS, FAIL, ERROR, EMPTY = "passed", "violated", "error", "not_graded"
 LUCKY = "lucky"  # passes only the first version of the exercise
+PAGE = '<div data-widget="outcome">'
 EXERCISE = """
 from dataclasses import replace
 from consensus_book.exercises import CATALOG
@@ -61,7 +62,7 @@ class Course:
         with (
             chdir(self.folder),
             patch.object(command, "mark_submissions", marker),
-            patch.object(feedback, "save_page", lambda path, title, _: write_file(path, title)),
+            patch.object(feedback, "save_page", lambda path, *_: write_file(path, PAGE)),
             ExitStack() as cleanup,
         ):
             command.grade(command.create_parser().parse_args([exercises, *arguments]), cleanup)

@@ -131,11 +131,11 @@ def test_everything_in_a_zip_file_has_a_row(tmp_path):
 
 @pytest.mark.parametrize("output", ["grades", "."])
 def test_results_are_never_graded(tmp_path, course, output):
-    course.write("in", {"ada.py": "violated"})
+    course.write("in", {"ada/a.py": "violated"})
     for _ in range(2):
         course.gradebook = tmp_path / "in" / output / "gradebook.csv"
         assert course.grade("in", "--output", f"in/{output}") == {"ada": "failed"}
-    assert list(read_grades(course.gradebook.parent)) == ["ada.py"]
+    assert list(read_grades(course.gradebook.parent)) == ["ada/a.py"]
 
 
 @pytest.mark.ci

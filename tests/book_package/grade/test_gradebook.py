@@ -59,6 +59,7 @@ def test_each_student_has_a_row_and_each_exercise_a_column(tmp_path):
     expected = {student: [*cells, "5"] for student, cells in expected.items()}
     for student, options in ("fay", []), ("gus", ["--output", "grades"]), ("hal", ["--output", f"grades/{OTHER}"]):
         write_file(tmp_path / student / f"{OTHER}.py", read_solution(OTHER))
+        options += ["--student", student, "--add-students"]
         assert run_command(tmp_path, OTHER, f"{student}/{OTHER}.py", *options).returncode == 0
         expected[student] = ["not graded", "passed", "1", ""]
     assert read_gradebook(tmp_path / "grades") == expected

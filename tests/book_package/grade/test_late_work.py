@@ -37,7 +37,7 @@ def test_order_and_repetition_of_sources_do_not_matter(contents, before, after):
             for version, order in ("first", first), ("second", second):
                 course.set_version(version)
                 for source in order:
-                    cells = course.hand_in(source, FOLDERS | sources[source])
+                    cells = course.hand_in(source, FOLDERS | sources[source], "--add-students")
             results.append((cells, len(read_records(course.table))))
     assert results[0] == results[1]
     right = {
@@ -57,7 +57,7 @@ def test_any_pass_counts_and_a_failure_beside_it_is_named(course, capsys):
     assert "a failure in cake, and the pass counts:\n  ada\n\n" in capsys.readouterr().out
 
 
-def test_rows_and_pages_only_grow(course):
+def test_rows_only_grow_and_a_page_is_written_once(course):
     def read_pages():
         return {path: path.stat().st_mtime_ns for path in course.folder.rglob("*.html")}
 
@@ -73,7 +73,7 @@ def test_rows_and_pages_only_grow(course):
 
 def test_pass_of_an_earlier_version_does_not_count_until_it_is_graded_again(course, capsys):
     course.hand_in("class", {"ada/a.py": LUCKY, "bob/a.py": PASS})
-    course.hand_in("late work.zip", {"a.py": LUCKY}, "--student", "lars")
+    course.hand_in("late work.zip", {"a.py": LUCKY}, "--student", "lars", "--add-students")
     course.set_version("first", comment="A comment makes no version.")
     assert set(course.grade("class").values()) == {"passed"}
 
@@ -104,14 +104,14 @@ def test_module_that_the_exercise_imports_is_part_of_its_version(course):
         write_file(course.folder / "base.py", (course.folder / "mine.py").read_text().replace("first", version))
         write_file(course.folder / "secret.py", "from base import cake")
         course.write(version, {f"{version}/a.py": PASS})
-        cells = course.grade(version, exercises="secret.py:cake")
+        cells = course.grade(version, "--add-students", exercises="secret.py:cake")
     assert cells == {"first": EARLIER, "second": "passed"}
 
 
 def test_versions_outlast_the_loss_of_hidden_files(course):
     course.hand_in("class", {"ada/a.py": PASS})
     course.set_version("second")
-    course.hand_in("late", {"bob/a.py": PASS})
+    course.hand_in("late", {"bob/a.py": PASS}, "--add-students")
     course.table.with_name(".cake.digest").unlink()
     assert course.grade("late", exercises="mine.py:pie") == {"ada": EARLIER, "bob": "passed"}
 
@@ -128,8 +128,8 @@ def test_answer_that_a_browser_saved_as_text_is_not_missing(course):
 
 
 def test_one_output_folder_keeps_the_grades_of_two_exercises(course):
-    course.hand_in("in", {"ada.py": PASS}, "--output", "grades")
-    course.write("in", {"ada.py": FAIL})
+    course.hand_in("in", {"ada/a.py": PASS}, "--output", "grades")
+    course.write("in", {"ada/a.py": FAIL})
     assert course.grade("in", "--output", "grades", exercises="mine.py:pie") == {"ada": "passed"}
     assert course.read_column("pie") == {"ada": "failed"}
 
@@ -141,7 +141,7 @@ def test_each_student_has_one_folder_to_send_back(course):
     )
     course.write("late.zip", {"Ada/a.py": FAIL, "bob/a.py": EMPTY})
     for source in "in", "late.zip":
-        course.grade(source, exercises="mine.py:cake,mine.py:pie")
+        course.grade(source, "--add-students", exercises="mine.py:cake,mine.py:pie")
     folders = list((course.folder / "grades" / "feedback").iterdir())
     assert len({folder.name.lower() for folder in folders}) == 5
 
@@ -156,5 +156,5 @@ def test_each_student_has_one_folder_to_send_back(course):
 
 def test_page_that_cannot_be_saved_costs_no_grade(course, capsys):
     write_file(course.folder / "grades" / "feedback" / "ada", "in the way")
-    assert course.hand_in("in", {"ada.py": FAIL}) == {"ada": "failed"}
+    assert course.hand_in("in", {"ada/a.py": FAIL}) == {"ada": "failed"}
     assert "couldn't be saved" in capsys.readouterr().err

@@ -223,6 +223,17 @@ def test_books_example_never_takes_the_place_of_an_answer(tmp_path):
     assert read_gradebook(tmp_path / "out") == expected
 
 
+@pytest.mark.ci
+def test_stored_answer_that_stands_in_for_a_crashed_cell_cancels_no_pass(tmp_path, monkeypatch):
+    crash = "import os\nclass Setup: pass\nif 'CRASH' in os.environ: os._exit(1)"
+    notebook = write_notebook(crash, RIGHT + CHECK, stored=store_answers(**{EXERCISE: MISTAKE}))
+    write_file(tmp_path / "in" / "ada" / "a.ipynb", notebook)
+    for verdict in "passed", "failed":
+        assert list_verdicts(grade_source(tmp_path, "in")) == {"ada/a.ipynb": verdict}
+        assert read_gradebook(tmp_path / "out") == {"ada": ["passed", "1"]}
+        monkeypatch.setenv("CRASH", "1")
+
+
 def test_grader_knows_every_example_that_the_book_checks():
     for path in BOOK.rglob("*.ipynb"):
         sources = ["".join(cell["source"]) for cell in read_page(path)["cells"] if cell["cell_type"] == "code"]

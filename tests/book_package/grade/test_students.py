@@ -1,4 +1,4 @@
-"""A student is a name, which comes from the path alone."""
+"""A student is a name, which comes from the path."""
 
 import sys
 
@@ -28,8 +28,6 @@ def test_folder_zip_file_and_code_file_are_one_student_in_either_unicode_form(co
         ("a.zip", {"ada.zip": build_zip({"a.py": PASS}), "bob.zip": build_zip({"a.py": FAIL})}, BOTH),
         ("in", {"ada.py": PASS, "bob.ipynb": FAIL}, BOTH),
         ("in", {"ada/a.py": PASS, "bob/a.py": FAIL, "homework.ipynb": FAIL, "handout/kitchen.py": FAIL}, BOTH),
-        ("ada", {"handout/homework.ipynb": PASS, "handout/kitchen.py": EMPTY}, {"ada": "passed"}),
-        ("ada", {"cake.py": PASS, "homework.ipynb": EMPTY, "notes.txt": ""}, {"ada": "passed"}),
         ("Bo Li_7_assignsubmission_file", {"a.py": PASS, "b.py": EMPTY}, {"Bo Li": "passed"}),
         (
             "canvas.zip",
@@ -69,9 +67,8 @@ def test_moodles_number_may_change_between_assignments(course):
         ("in", {"cake.py": PASS, "util.py": EMPTY}, "move 'cake.py'"),
         ("in", {"cake.py": PASS, "cake (1).py": PASS}, "move 'cake"),
         ("in", {"homework/ada.py": PASS, "homework/bob.py": PASS}, "move 'homework'"),
-        ("gus/handout", {"homework.ipynb": PASS}, "needs a name"),
-        ("late", {"cake.py": PASS}, "needs a name"),
-        ("gus/homework", {"cake.py": PASS}, "needs a name"),
+        ("gus", {"handout/homework.ipynb": PASS, "handout/kitchen.py": EMPTY}, "move 'handout'"),
+        ("Downloads", {"cake.py": PASS, "homework.ipynb": EMPTY, "notes.txt": ""}, "move 'cake.py'"),
     ],
 )
 def test_unclear_source_is_refused_until_its_student_is_named(course, source, files, fix):
@@ -84,11 +81,12 @@ def test_unclear_source_is_refused_until_its_student_is_named(course, source, fi
 
 def test_one_path_can_hold_each_students_work_in_turn(course):
     course.hand_in("hw.zip", {"cake.py": PASS}, "--student", "ada")
-    assert course.hand_in("hw.zip", {"cake.py": FAIL}, "--student", "bob") == BOTH
+    assert course.hand_in("hw.zip", {"cake.py": FAIL}, "--student", "bob", "--add-students") == BOTH
 
 
 @pytest.mark.parametrize(("path", "student"), [("ada/cake.py", "ada"), ("cy.py", "cy")])
 def test_student_option_holds_for_one_command(course, path, student):
+    course.hand_in("class", {f"{student}/a.py": FAIL, "dee/a.py": FAIL})
     course.hand_in("Downloads", {"cake.py": FAIL}, "--student", "dee")
     course.write("Downloads", {path: PASS})
     assert course.grade(f"Downloads/{path}") == {"dee": "failed", student: "passed"}

@@ -29,7 +29,7 @@ def assert_has_grown(path, before):
 
 
 def test_teachers_cells_are_kept_even_if_they_are_saved_during_a_command(course):
-    course.hand_in("in", {"ada.py": FAIL})
+    course.hand_in("in", {"ada.py": FAIL, "bob.py": FAIL, "cy.py": FAIL})
     saved = []
 
     def mark_and_edit(*arguments):
@@ -41,9 +41,10 @@ def test_teachers_cells_are_kept_even_if_they_are_saved_during_a_command(course)
             yield mark
 
     course.write("in", {"ada.py": PASS, "bob.py": FAIL, "cy.py": PASS})
-    assert course.grade("in", marker=mark_and_edit) == {"ada": "passed", "total": "", "bob": "failed", "cy": "passed"}
+    cells = {"ada": "passed", "bob": "failed", "cy": "passed"}
+    assert course.grade("in", marker=mark_and_edit) == cells | {"total": ""}
     assert_has_grown(course.table, saved)
-    assert course.read_column("marks") == {"ada": "for ada", "total": "=SUM(M2:M9)", "bob": "", "cy": ""}
+    assert course.read_column("marks") == {"total": "=SUM(M2:M9)"} | {each: f"for {each}" for each in cells}
 
 
 @pytest.mark.parametrize("has_key", [True, False])
@@ -64,7 +65,7 @@ def test_marks_stay_with_a_student_whose_name_a_spreadsheet_rewrites(course, has
 
 @pytest.mark.parametrize("heading", ["pie", " Pie"])
 def test_teachers_column_with_a_new_exercises_name_is_refused(course, heading):
-    course.hand_in("in", {"ada.py": PASS})
+    course.hand_in("in", {"ada/a.py": PASS})
     write_records(course.gradebook, [row | {heading: "7/10"} for row in read_records(course.gradebook)])
     with pytest.raises(UsageError, match="rename that column"):
         course.grade("in", exercises="mine.py:pie", marker=None)
@@ -73,7 +74,7 @@ def test_teachers_column_with_a_new_exercises_name_is_refused(course, heading):
 
 
 def test_column_of_a_command_that_saved_no_grade_is_used_again(course):
-    course.hand_in("in", {"ada.py": PASS})
+    course.hand_in("in", {"ada/a.py": PASS})
     course.grade("in", exercises="mine.py:pie", marker=lambda *_: (mark for mark in ()))
     course.grade("in", exercises="mine.py:pie")
     assert course.read_column("pie") == {"ada": "passed"}
@@ -129,7 +130,7 @@ def test_rows_that_version_2_gave_each_of_a_students_files_become_one(course):
     files = {"kim_340_2084_a.py": "passed", "kim_340_2085_b.py": "error", "kim_340_2086_c.pdf": "not graded"}
     write_records(course.table, [{"file": name, "verdict": files[name], "gradebook_row": name} for name in files])
     write_records(course.gradebook, [{"student": name, "marks": "9" if "_b" in name else ""} for name in files])
-    assert course.hand_in("in", {"ada.py": FAIL}) == {"kim (340)": "passed", "ada": "failed"}
+    assert course.hand_in("in", {"ada/a.py": FAIL}, "--add-students") == {"kim (340)": "passed", "ada": "failed"}
     assert course.read_column("marks")["kim (340)"] == "9"
 
 
@@ -144,7 +145,7 @@ def test_rows_that_version_2_gave_each_of_a_students_files_become_one(course):
 )
 @pytest.mark.parametrize("name", ["table", "gradebook"])
 def test_unreadable_table_stops_the_command_before_any_grading(course, name, options, message):
-    course.hand_in("in", {"Zoé.py": PASS})
+    course.hand_in("in", {"Zoé/a.py": PASS})
     path = getattr(course, name)
     write_rows(path, read_rows(path), **options)
     before = path.read_bytes()
@@ -157,7 +158,7 @@ def test_unreadable_table_stops_the_command_before_any_grading(course, name, opt
 def test_damaged_table_is_refused(course, ending, message):
     write_file(course.table, FIRST_TABLE.read_bytes() + ending.encode())
     with pytest.raises(UsageError, match=message):
-        course.hand_in("in", {"ada.py": PASS})
+        course.hand_in("in", {"ada/a.py": PASS})
 
 
 def test_grading_stops_at_a_table_that_cannot_be_written_and_says_what_was_not_saved(course, monkeypatch):

@@ -79,5 +79,5 @@ def test_module_that_is_imported_later_is_part_of_the_version(course, statement)
     write_file(course.folder / "rules" / "limits.py", "def read():\n    from .values import LIMIT")
     for version in "first", "second":
         write_file(course.folder / "rules" / "values.py", f"LIMIT = {version!r}")
-        cells = course.hand_in(version, {f"{version}/a.py": PASS})
+        cells = course.hand_in(version, {f"{version}/a.py": PASS}, "--add-students")
     assert cells == {"first": EARLIER, "second": "passed"}

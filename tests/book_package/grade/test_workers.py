@@ -47,8 +47,8 @@ def wait_for_end(path):
         pytest.fail("the student's process has outlived its worker")
 
 
-def start_command(folder, source):
-    command = [sys.executable, "-m", "consensus_book.grade", EXERCISE, source, "--output=out", "--jobs=1"]
+def start_command(folder, *arguments):
+    command = [sys.executable, "-m", "consensus_book.grade", EXERCISE, *arguments, "--output=out", "--jobs=1"]
     return subprocess.Popen(command, cwd=folder, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
 
 
@@ -72,14 +72,14 @@ def test_signal_stops_the_workers_and_keeps_the_finished_students(tmp_path, name
         process.send_signal(number)
         assert "1 of 2 grades were saved" in process.stderr.read()
     wait_for_end(tmp_path / "pid")
-    assert read_gradebook(tmp_path / "out") == {"abe": ["failed", "0"]}
+    assert read_gradebook(tmp_path / "out") == {"abe": ["failed", "0"], "bob": ["not graded", "0"]}
     assert (tmp_path / "out" / read_grades(tmp_path / "out")["abe.py"]["page"]).is_file()
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="elsewhere, workers outlive a grader that is killed")
 def test_second_grader_waits_for_the_first_whose_rows_outlast_a_kill(tmp_path):
-    write_file(tmp_path / "late" / "cy.py", RIGHT)
-    with start_slow_command(tmp_path) as first, start_command(tmp_path, "late") as second:
+    write_file(tmp_path / "late" / "cy" / "a.py", RIGHT)
+    with start_slow_command(tmp_path) as first, start_command(tmp_path, "late", "--add-students") as second:
         said = second.stderr.readline()
         first.kill()
         second.communicate()

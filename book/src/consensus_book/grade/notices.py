@@ -3,6 +3,8 @@
 from collections.abc import Collection, Sequence
 from pathlib import PurePosixPath
 
+from consensus_book.grade.finding.class_list import ClassList
+from consensus_book.grade.finding.submissions import Source
 from consensus_book.grade.records.gradebook import Gradebook
 from consensus_book.grade.records.grades import GRADES_FILE, Grade
 from consensus_book.grade.records.layout import STUDENT
@@ -19,14 +21,44 @@ def print_grades(grades: Sequence[Grade]) -> None:
 
 def print_gradebook(gradebook: Gradebook, students: Collection[str]) -> None:
     """Print some students' rows."""
-    rows = [list(gradebook.describe(student).values()) for student in sorted(students) if student]
+    rows = [list(gradebook.describe(student).values()) for student in sorted(students)]
     print(align([[STUDENT, *gradebook.columns, PASSED], *rows]), end="\n\n")
 
 
-def print_notices(gradebook: Gradebook, exercises: Collection[str], grades: Sequence[Grade]) -> None:
-    """Name the files that count for nothing, the students with both a pass and a failure, and what to grade again."""
+def print_skipped(grades: Sequence[Grade]) -> None:
+    """Name the files that count for nothing."""
     skipped = {each.file for each in grades} - {each.file for each in grades if each.student and each.code_digest}
     _print_list("These were skipped. If one should count, unpack or rename it, in its student's folder:", skipped)
+
+
+def print_unclaimed(source: Source, known: ClassList) -> None:
+    """Say that a source counts for nobody, and what would make it count."""
+    if source.student:
+        closest = known.find_closest(source.student)
+        reason = f"{source.student!r} isn't in the gradebook. The closest name is {closest}."
+        fix = "Correct the name after --student, or if this really is a new student, add --add-students."
+    else:
+        reason = "it isn't clearly the work of a student in the gradebook."
+        fix = "To count it, add --student NAME."
+        if not known.is_open:
+            fix += " For a new student, add --add-students too."
+    print(f"{source._replace(student='')} counts for nobody, because {reason}", fix, sep="\n", end="\n\n")
+
+
+def print_regrades(before: Gradebook, after: Gradebook) -> None:
+    """Name the attempts that counted `before`, and whose verdict has been replaced since."""
+    for exercise, column in before.columns.items():
+        changes = set()
+        for student, standing in after.columns[exercise].items():
+            counted = column[student].attempts if student in column else []
+            for old, new in standing.overruled.items():
+                if old in counted:
+                    changes.add(f"{student}: {new.file}, from {old.verdict} to {new.verdict}")
+        _print_list(f"These were graded again for {exercise}, and the new verdict replaces the old one:", changes)
+
+
+def print_notices(gradebook: Gradebook, exercises: Collection[str]) -> None:
+    """Name the students with both a pass and a failure, and what to grade again."""
     for exercise, column in gradebook.columns.items():
         passed = {student: standing.attempts for student, standing in column.items() if standing.text == PASSED}
         mixed = [student for student, attempts in passed.items() if any(each.verdict != PASSED for each in attempts)]

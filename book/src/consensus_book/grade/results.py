@@ -18,6 +18,8 @@ VERDICTS = {
     "unreadable": "unreadable",
     "not_graded": "not graded",
 }
+# The verdicts that depend only on the code and the exercise, so that a later one replaces an earlier one.
+DEFINITE = (VERDICTS["passed"], VERDICTS["violated"], VERDICTS["error"])
 
 
 class NoResult(TypedDict):

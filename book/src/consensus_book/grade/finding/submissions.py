@@ -1,7 +1,8 @@
 """Say whose each file is, from its path alone.
 
 A *source* is the folder, zip file or single file on the command line. It holds either a class, whose students are at
-its top, or one student's work. A source that may be either is refused.
+its top, or the work of one student, whom ``--student`` or the source's own name gives. A source that may be either is
+refused. A *lone file* is a source by itself, or all that is in one. Its name says too little to start a student.
 """
 
 import shlex
@@ -11,6 +12,7 @@ from contextlib import ExitStack
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
+from consensus_book.grade.finding.class_list import ClassList
 from consensus_book.grade.finding.files import Entry, describe_file, is_collection, list_files
 from consensus_book.grade.finding.students import (
     SUFFIX,
@@ -49,36 +51,114 @@ class Submission(NamedTuple):
 
 
 def find_submissions(
-    source: Source,
-    graded: Collection[Path],
-    exercises: Collection[str],
-    excluded: Collection[Path],
-    cleanup: ExitStack,
+    source: Source, graded: Collection[Path], known: ClassList, excluded: Collection[Path], cleanup: ExitStack
 ) -> list[Submission]:
     """List a source. If it is a student's in the nearest folder that was `graded` before, it is a part of that.
 
     Raises
     ------
     UsageError
-        If it isn't clear whose the files are.
+        If it isn't clear whose the files are, or a student is new and may not join.
     """
     path = source.path
-    folder = next((each for each in (path, *path.parents) if each in graded), path)
-    if folder != path and not source.student:
-        everything = _assign_students(Source(folder, ""), list_files(folder, excluded, cleanup), exercises)
-        part = PurePosixPath(path.relative_to(folder).as_posix())
-        if submissions := [each for each in everything if each.student and each.name.is_relative_to(part)]:
-            inside = [each.name.relative_to(part) for each in submissions if each.name != part]
-            if find_wrapper(inside, exercises) == PurePosixPath():
-                raise UsageError(f"{source} {UNCLEAR} For a class, move it out of {Source(folder, '')}")
-            return submissions
     if is_collection(path):
-        return _assign_students(source, list_files(path, excluded, cleanup), exercises)
-    file = describe_file(path, PurePosixPath(path.name))
-    student = source.student
-    if not student and _is_somebodys(file):
-        student = _name_after(path.parent if is_anonymous(path.name, exercises) else path, exercises)
-    return [Submission(student, source, file.name, file, [file, *_list_modules_beside(path)])]
+        entries = list_files(path, excluded, cleanup)
+        lone_file = _find_lone_file(path, entries, known)
+    else:
+        entries = [describe_file(path, PurePosixPath(path.name))]
+        lone_file = path
+
+    folder = next((each for each in (path, *path.parents) if each in graded), path)
+    part = []
+    if folder != path and not source.student:
+        part = _list_part(source, Source(folder, ""), list_files(folder, excluded, cleanup), known)
+
+    if lone_file:
+        submissions = part or _list_lone_file(source, lone_file, entries, known)
+        if submissions[0].student in known.students or (source.student and known.is_open):
+            return submissions
+        return [each._replace(student="") for each in submissions]
+
+    submissions = part or _list_collection(source, entries, known)
+    known.require_known({each.student: _locate(each) for each in submissions if each.student})
+    return submissions
+
+
+def _find_lone_file(path: Path, entries: list[Entry], known: ClassList) -> Path | None:
+    """Return the only thing in a folder, if that is a file, and not the zip file of a class."""
+    tops = _list_tops(entries)
+    if len(tops) != 1:
+        return None
+    file = path / tops.pop()
+    wrapper = find_wrapper([entry.name for entry in entries], known.exercises)
+    return file if file.is_file() and not (wrapper and wrapper.parts) else None
+
+
+def _list_tops(entries: list[Entry]) -> set[str]:
+    return {entry.name.parts[0] for entry in entries}
+
+
+def _locate(submission: Submission) -> str:
+    """Return the file or folder that has given a submission its student."""
+    source = submission.source
+    if source.student or match_site(source.path.name):
+        return str(source._replace(student=""))
+    if source.path.is_dir():
+        return str(Source(source.path / submission.name.parts[0], ""))
+    return f"{source}, as {to_cell(submission.name.parts[0])}"
+
+
+def _list_lone_file(source: Source, path: Path, entries: list[Entry], known: ClassList) -> list[Submission]:
+    """Give a file to the known student whose name it or its folder has, unless those are two students."""
+    named = known.find_students([path.name, path.parent.name])
+    student = source.student or (named.pop() if len(named) == 1 else "")
+    if source.path == path:
+        [file] = entries
+        return [Submission(student, source, file.name, file, [file, *_list_modules_beside(path)])]
+    if source.student:
+        return _give_to(student, source, entries)
+    return [each._replace(student=student) for each in _split_class(source, entries, known)]
+
+
+def _list_part(source: Source, folder: Source, entries: list[Entry], known: ClassList) -> list[Submission]:
+    """Return the students' submissions in a source, as grading the `folder` around it would."""
+    owner = _find_owner(folder, known)
+    everything = _give_to(owner, folder, entries) if owner else _split_class(folder, entries, known)
+    part = PurePosixPath(source.path.relative_to(folder.path).as_posix())
+    submissions = [each for each in everything if each.student and each.name.is_relative_to(part)]
+    inside = [each.name.relative_to(part) for each in submissions if each.name != part]
+    if find_wrapper(inside, known.exercises) == PurePosixPath() and submissions[0].student not in known.students:
+        raise UsageError(f"{source} {UNCLEAR} For a class, move it out of {folder}")
+    return submissions
+
+
+def _list_collection(source: Source, entries: list[Entry], known: ClassList) -> list[Submission]:
+    owner = _find_owner(source, known)
+    if not owner:
+        wrapper = _find_class(source, entries, known)
+        entries = [
+            entry._replace(name=entry.name.relative_to(wrapper)) if wrapper in entry.name.parents else entry
+            for entry in entries
+        ]
+        return _split_class(source, entries, known)
+    if others := known.find_students(_list_tops(entries)) - {owner}:
+        raise UsageError(
+            f"{source} must hold only the work of {owner!r}, but has a file or folder that is named after "
+            f"{min(others)!r}; grade each student's own file or folder, or rename whichever has the wrong name"
+        )
+    return _give_to(owner, source, entries)
+
+
+def _find_owner(source: Source, known: ClassList) -> str:
+    """Return the student whose work all of a folder or a zip file is, or "" if none is named."""
+    name = source.path.name
+    if not source.student and (match_site(name) or known.find_students([name])):
+        return name_students([require_text(name)])[name]
+    return source.student
+
+
+def _give_to(student: str, source: Source, entries: list[Entry]) -> list[Submission]:
+    return [Submission(student, source, entry.name, entry, entries) for entry in entries]
 
 
 def _is_somebodys(entry: Entry) -> bool:
@@ -87,29 +167,15 @@ def _is_somebodys(entry: Entry) -> bool:
     return bool(rest or match_site(top) or SUFFIX.search(top)) or not callable(entry.contents)
 
 
-def _name_after(path: Path, exercises: Collection[str]) -> str:
-    if not path.name or is_anonymous(path.name, exercises):
-        raise UsageError(f"a student needs a name, but anyone's work may be called {path.name!r}; add --student NAME")
-    return name_students([require_text(path.name)])[path.name]
-
-
-def _assign_students(source: Source, entries: list[Entry], exercises: Collection[str]) -> list[Submission]:
-    wrapper = None if source.student else _find_class(source, entries, exercises)
-    if wrapper is None:
-        student = source.student or _name_after(source.path, exercises)
-        return [Submission(student, source, entry.name, entry, entries) for entry in entries]
-
-    entries = [
-        entry._replace(name=entry.name.relative_to(wrapper)) if wrapper in entry.name.parents else entry
-        for entry in entries
-    ]
+def _split_class(source: Source, entries: list[Entry], known: ClassList) -> list[Submission]:
+    """Give each file to the student that the first part of its name gives."""
     students = name_students(require_text(entry.name.parts[0]) for entry in entries if _is_somebodys(entry))
     submissions = []
     own_files = defaultdict(list)  # Code imports only from its own folder or zip file, or its own upload to a site.
     for entry in entries:
         top, *rest = entry.name.parts
         site = match_site(top)
-        student = "" if is_anonymous(top, exercises) else students.get(top, "")
+        student = "" if is_anonymous(top, known.exercises) else students.get(top, "")
         file = entry._replace(name=PurePosixPath(*rest or [site.get("file") or top]))
         neighbors = own_files[(student, site.get("time")) if site and not rest else top]
         neighbors.append(file)
@@ -117,13 +183,11 @@ def _assign_students(source: Source, entries: list[Entry], exercises: Collection
     return submissions
 
 
-def _find_class(source: Source, entries: list[Entry], exercises: Collection[str]) -> PurePosixPath | None:
-    """Return where in a source its class is, or None if it is one student's. Raise UsageError if that isn't clear."""
+def _find_class(source: Source, entries: list[Entry], known: ClassList) -> PurePosixPath:
+    """Return where in a source its class is, or raise UsageError if that isn't clear."""
     paths = [entry.name for entry in entries if _is_somebodys(entry)]
-    wrapper = find_wrapper(paths, exercises)
-    if match_site(source.path.name):
-        return None
-    if not paths or wrapper == PurePosixPath():
+    wrapper = find_wrapper(paths, known.exercises)
+    if wrapper == PurePosixPath() or all(known.find_students([path.parts[0]]) for path in paths):
         return PurePosixPath()
     if not source.path.is_dir():
         if wrapper and len(wrapper.parts) == 1 and not SUFFIX.search(wrapper.name):
@@ -133,10 +197,7 @@ def _find_class(source: Source, entries: list[Entry], exercises: Collection[str]
         )
     if wrapper:
         raise UsageError(f"{source} {UNCLEAR} For a class, grade {Source(source.path / wrapper, '')}")
-    # Files with numbers, such as homework (1).ipynb, may be several students' downloads.
-    if all(is_anonymous(part, exercises) and "(" not in part for path in paths for part in path.parts):
-        return None
-    if anonymous := [path for path in paths if is_anonymous(path.parts[0], exercises)]:
+    if anonymous := [path for path in paths if is_anonymous(path.parts[0], known.exercises)]:
         raise UsageError(
             f"{source} {UNCLEAR} For a class, move {anonymous[0].parts[0]!r} into a folder with its student's name"
         )

@@ -7,13 +7,13 @@ commands keep their columns, and so does whatever the teacher has added. A sprea
 
 import re
 from collections import defaultdict
-from collections.abc import Collection
+from collections.abc import Collection, Set
 
 from consensus_book.grade.finding.students import to_name
 from consensus_book.grade.records.grades import GradeTable
 from consensus_book.grade.records.layout import STUDENT, Layout
 from consensus_book.grade.records.standings import PASSED, Standing, list_standings
-from consensus_book.grade.records.tables import Row, read_table
+from consensus_book.grade.records.tables import Row, Table, read_table
 from consensus_book.grade.results import VERDICTS
 
 KEY = "gradebook_row"  # as in an exercise's table
@@ -26,10 +26,11 @@ class Gradebook:
     def __init__(self, layout: Layout) -> None:
         self.layout = layout
         self.columns: dict[str, dict[str, Standing]] = {}  # by exercise and then by student
-        tables = {name: GradeTable(folder) for name, folder in layout.folders.items()}
-        for name, table in tables.items():
+        self.tables = {name: GradeTable(folder) for name, folder in layout.folders.items()}
+        for name, table in self.tables.items():
             self.columns[name] = list_standings(table.grades, name, layout.read_versions(name, table).current)
-        self._old_names = {old: new for table in tables.values() for old, new in table.old_names.items()}
+        self._old_names = {old: new for table in self.tables.values() for old, new in table.old_names.items()}
+        self._own_columns = [STUDENT, *self.columns, PASSED, KEY]
         self.students = {student for column in self.columns.values() for student in column}
 
     def describe(self, student: str) -> dict[str, str]:
@@ -38,17 +39,30 @@ class Gradebook:
         cells = {name: each[student].text if student in each else VERDICTS["not_graded"] for name, each in columns}
         return {STUDENT: student, **cells, PASSED: str(list(cells.values()).count(PASSED))}
 
-    def save(self) -> None:
-        """Update the file, or raise UsageError unless that is safe."""
-        own_columns = [STUDENT, *self.columns, PASSED, KEY]
-        table = read_table(self.layout.gradebook, [STUDENT], own_columns)
-        if not table.headings.keys() - own_columns:  # No formula can refer to a position, so the total can move.
+    def read_names(self) -> set[str]:
+        """Return the students that the file lists, including any that the teacher has typed in."""
+        rows = self._read().rows
+        self._add_keys(rows, self.students)
+        keys = {to_name(row[KEY]) for row in rows}
+        typed = {to_name(row[STUDENT]) for row in rows if not row[KEY].strip() and row[STUDENT] not in self._old_names}
+        return (keys | typed) - {""}
+
+    def _read(self) -> Table:
+        table = read_table(self.layout.gradebook, [STUDENT], self._own_columns)
+        # Without the teacher's columns, no formula can refer to a position, so the total can move.
+        if not table.headings.keys() - self._own_columns:
             table.headings.clear()
-        table.add_columns(own_columns)
-        self._add_keys(table.rows)
+        table.add_columns(self._own_columns)
+        return table
+
+    def save(self, expected: Set[str]) -> None:
+        """Update the file, or raise UsageError unless that is safe. The `expected` students need no grade yet."""
+        table = self._read()
+        students = {*self.students, *expected}
+        self._add_keys(table.rows, students)
         # A row goes if its student has no attempts left or has another row, unless the teacher has written in it.
-        marked = [any(row[key] for key in row.keys() - own_columns) for row in table.rows]
-        unlisted = self.students - {to_name(row[KEY]) for row, is_marked in zip(table.rows, marked) if is_marked}
+        marked = [any(row[key] for key in row.keys() - self._own_columns) for row in table.rows]
+        unlisted = students - {to_name(row[KEY]) for row, is_marked in zip(table.rows, marked) if is_marked}
         rows = []
         for row, is_marked in zip(table.rows, marked):
             student = to_name(row[KEY])
@@ -58,9 +72,9 @@ class Gradebook:
         table.rows = rows + [{KEY: f"{student}/", **self.describe(student)} for student in sorted(unlisted)]
         table.save()
 
-    def _add_keys(self, rows: Collection[Row]) -> None:
+    def _add_keys(self, rows: Collection[Row], names: Collection[str]) -> None:
         """Match the rows of an old gradebook, and those that the teacher has added, with their students."""
-        students = {student: student for student in self.students} | self._old_names
+        students = {name: name for name in names} | self._old_names
         numbers = defaultdict(list)  # the names that a spreadsheet may have rewritten, by their value
         for name in students.keys() - {row[STUDENT] for row in rows}:
             if NUMBER.fullmatch(name):

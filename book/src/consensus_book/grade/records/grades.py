@@ -1,6 +1,7 @@
 """An exercise's ``grades.csv``, with a row for each attempt. Rows are added, and never changed or removed."""
 
 import os
+import re
 from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
@@ -35,6 +36,7 @@ class Grade(NamedTuple):
     code_digest: str
     exercise_digest: str  # "" in a row from before exercises had versions
     named_by: str  # "option" if --student named the student, and otherwise "path"
+    verdict_revision: str  # how often the verdict on this code had changed, or "" for never; rows may be sorted
 
     @property
     def student(self) -> str:
@@ -42,8 +44,14 @@ class Grade(NamedTuple):
         return to_name(self.gradebook_row)
 
     @property
+    def revision(self) -> int:
+        """The number in `verdict_revision`, however a spreadsheet has formatted it."""
+        digits = re.search(r"\d+", self.verdict_revision)
+        return int(digits[0]) if digits else 0
+
+    @property
     def identity(self) -> tuple[str, ...]:
-        """What two rows for the same attempt have in common."""
+        """What two rows for the same attempt have in common, besides their revision."""
         digests = self.code_digest, self.exercise_digest
         return self.student, to_name(self.file), self.graded_for, *digests, self.verdict, self.is_attempt
 
@@ -79,6 +87,7 @@ def build_grade(mark: Mark, folder: Path) -> Grade:
         code_digest=mark.digest,
         exercise_digest=mark.assignment.digest,
         named_by="option" if source.student else "path",
+        verdict_revision="",
     )
 
 
@@ -91,16 +100,17 @@ class GradeTable:
         rows = [_read_cells(row) for row in self._table.rows if row["file"].strip() and row["verdict"].strip()]
         self.old_names = upgrade_rows([row for row in rows if not row["exercise_digest"]])
         self.grades = [Grade(**row) for row in rows]
-        self._identities = {grade.identity for grade in self.grades}
+        self._identities = {(grade.identity, grade.revision) for grade in self.grades}
 
     def add(self, grades: Sequence[Grade]) -> None:
         """Save the attempts that the table didn't have when it was opened. What a teacher has saved since is kept."""
-        new = {grade.identity: grade for grade in grades if grade.identity not in self._identities}
+        by_identity = {(grade.identity, grade.revision): grade for grade in grades}
+        new = [grade for identity, grade in by_identity.items() if identity not in self._identities]
         if self._table.stamp != read_stamp(self._table.path):
             self._table = read_table(self._table.path, REQUIRED, Grade._fields)
             self._table.add_columns(Grade._fields)
             self._table.save()
-        self._table.append([dict(grade._asdict().items()) for grade in new.values()])
+        self._table.append([dict(grade._asdict().items()) for grade in new])
 
 
 def _read_cells(row: Row) -> dict[str, str]:

@@ -34,7 +34,7 @@ class Layout(NamedTuple):
 def claim_layout(output: Path | None, exercises: Sequence[str], cleanup: ExitStack) -> Layout:
     """Give each exercise a folder beside the gradebook, unless `output` is named for one exercise alone.
 
-    No other grader has the gradebook or its tables until `cleanup` is closed.
+    No other grader has the gradebook until `cleanup` is closed. `claim_tables` creates the exercises' folders.
     """
     root = output or Path("grades")
     if output and [root.resolve().name] == list(exercises) and (root.resolve().parent / GRADEBOOK_FILE).exists():
@@ -51,9 +51,14 @@ def claim_layout(output: Path | None, exercises: Sequence[str], cleanup: ExitSta
                 f"would be lost; rename that column, for example to '{name} mark', and grade again"
             )
         folders.setdefault(name, root if is_alone else root / name)
-    for folder in sorted({folders[name] for name in exercises} - {root}):
-        _claim(folder, cleanup)
     return Layout(root / GRADEBOOK_FILE, root / FEEDBACK_FOLDER, folders)
+
+
+def claim_tables(layout: Layout, exercises: Sequence[str], cleanup: ExitStack) -> dict[str, GradeTable]:
+    """Return the tables of some exercises, which no other grader has until `cleanup` is closed."""
+    for folder in sorted({layout.folders[name] for name in exercises} - {layout.gradebook.parent}):
+        _claim(folder, cleanup)
+    return {name: GradeTable(layout.folders[name]) for name in exercises}
 
 
 def _claim(folder: Path, cleanup: ExitStack) -> None:

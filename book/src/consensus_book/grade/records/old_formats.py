@@ -2,7 +2,7 @@
 
 Versions 1 and 2 of the table have no ``exercise_digest``. Version 2 names a student by a whole file or folder, such as
 ``ada.py``, and version 1 has only the file's path. In version 3, the digest may be one of `ast.dump`, whose text
-depends on the Python.
+depends on the Python. None of them has a ``verdict_revision``, so one code may have two verdicts that both count.
 """
 
 import ast
@@ -39,6 +39,15 @@ def upgrade_rows(rows: list[dict[str, str]]) -> dict[str, str]:
         for row, name, _ in source:
             row["gradebook_row"] = old_names[name] = students.get(name, "")
     return old_names
+
+
+def list_old_codes(code_digest: str, file: str, is_attempt: bool) -> list[str]:
+    """Return what an old row has for the same code.
+
+    In version 2, its digest leaves out the modules that the code imports. Version 1 has only the file's name.
+    """
+    own_digest, _, _ = code_digest.partition("+")
+    return [own_digest, file] if is_attempt else [own_digest]
 
 
 def list_old_digests(variable: str, trees: Sequence[ast.Module]) -> set[str]:

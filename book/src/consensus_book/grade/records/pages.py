@@ -1,6 +1,7 @@
 """Save a page with the hint and the replay of a result, under a name that any system allows."""
 
 import re
+from contextlib import suppress
 from html import escape
 from pathlib import Path
 
@@ -39,6 +40,13 @@ def to_file_name(text: str) -> str:
     """Return a name that a file or a folder can have on any system."""
     name = FORBIDDEN_CHARACTER.sub("_", text[:MAX_NAME_LENGTH])
     return f"_{name}" if DEVICE_NAME.match(name) else name
+
+
+def is_page(path: Path) -> bool:
+    """Return whether a file is one that `save_page` wrote."""
+    with suppress(OSError):
+        return f'data-widget="{ResultPage.kind}"'.encode() in path.read_bytes()
+    return False
 
 
 def save_page(path: Path, title: str, result: Result) -> None:

@@ -14,8 +14,8 @@ from consensus_book.grade.records.feedback import Feedback
 from consensus_book.grade.records.gradebook import Gradebook
 from consensus_book.grade.records.grades import Grade, GradeTable, build_grade
 from consensus_book.grade.records.layout import Layout
-from consensus_book.grade.records.standings import PASSED
-from consensus_book.grade.results import UsageError
+from consensus_book.grade.records.standings import PASSED, choose_revision, group_by_student
+from consensus_book.grade.results import DEFINITE, UsageError
 from consensus_book.grade.running.marking import Mark
 from consensus_book.grade.text import align
 
@@ -29,6 +29,11 @@ class Recorder:
         self._feedback = Feedback(layout.feedback)
         self._expected = Counter(each.student for each in submissions for _ in tables)
         self._waiting: dict[str, list[Mark]] = defaultdict(list)  # by student
+        self._current: dict[str, dict[str, list[Grade]]] = {}  # this version's earlier rows, by exercise and student
+        for exercise, table in tables.items():
+            digests = layout.read_versions(exercise, table).current
+            rows = [each for each in table.grades if each.exercise_digest in digests]
+            self._current[exercise] = group_by_student(rows, exercise)
         self.grades: list[Grade] = []  # that are saved
 
     def add(self, mark: Mark) -> None:
@@ -46,6 +51,8 @@ class Recorder:
         marks = sorted(self._waiting.pop(student), key=lambda each: each.submission.name)
         imported = {name for each in marks if each.is_attempt for name in each.imports}
         grades = [self._build_grade(each, imported) for each in marks]
+        definite = [grade for each, grade in zip(marks, grades) if grade.verdict in DEFINITE and not each.is_fallback]
+        grades = [self._add_revision(grade, definite) if grade in definite else grade for grade in grades]
         try:
             for exercise, table in self._tables.items():
                 rows = [grade for grade in grades if grade.graded_for == exercise]
@@ -72,10 +79,15 @@ class Recorder:
             return grade._replace(is_attempt="no")
         return grade._replace(page=Path(relpath(self._feedback.locate_page(grade), folder)).as_posix())
 
+    def _add_revision(self, grade: Grade, definite: Sequence[Grade]) -> Grade:
+        """Return a row with its revision, given all of its student's new rows that have a definite verdict."""
+        new = [each for each in definite if each.graded_for == grade.graded_for]
+        revision = choose_revision(grade.code_digest, new, self._current[grade.graded_for].get(grade.student, []))
+        return grade._replace(verdict_revision=str(revision or ""))
+
     def sum_up(self) -> Gradebook:
-        """Bring the gradebook and the students' indexes up to date with the tables."""
+        """Bring the gradebook and the students' folders up to date with the tables."""
         gradebook = Gradebook(self._layout)
-        gradebook.save()
-        for student in sorted(gradebook.students):
-            self._feedback.update_index(student, gradebook)
+        gradebook.save(self._expected.keys() - {""})
+        self._feedback.update(gradebook)
         return gradebook

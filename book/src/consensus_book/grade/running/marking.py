@@ -41,6 +41,7 @@ class Mark(NamedTuple):
     digest: str  # of the code, and after a plus sign, of its `imports`; "" if none was read
     is_attempt: bool  # as opposed to an unchanged starter, a file without a protocol, and so on
     imports: list[PurePosixPath]  # the student's other files that this one imported
+    is_fallback: bool = False  # whether the result may be due to a cell that timed out or crashed
 
 
 class Task:
@@ -55,6 +56,7 @@ class Task:
         self._is_script = submission.file.name.suffix.lower() == ".py"
         self._imports: list[str] = []
         self._has_graded_a_cell = False
+        self._has_stalled = False
 
         contents = read_answer(submission.file, self._name, assignment.known)
         self._answer = contents if isinstance(contents, Answer) else Answer([], None)
@@ -104,6 +106,7 @@ class Task:
         )
         ending = run_job(job, self._submission.own_files, self._seconds, self._stop)
         self._imports = ending.progress["imports"]
+        self._has_stalled |= not ending.progress["has_finished"]
         return ending
 
     @cached_property
@@ -192,7 +195,8 @@ class Task:
         imports = sorted(set(map(PurePosixPath, self._imports)) - {self._submission.file.name})
         if modules := [_read_code(file) for file in self._submission.own_files if file.name in imports]:
             digest += f"+{sha256(repr(modules).encode()).hexdigest()[:8]}"
-        return Mark(self._assignment, self._submission, result, digest, self._is_attempt(result), imports)
+        is_fallback = self._has_stalled and (result["kind"] == "error" or not self._has_graded_a_cell)
+        return Mark(self._assignment, self._submission, result, digest, self._is_attempt(result), imports, is_fallback)
 
     def _is_attempt(self, result: Result) -> bool:
         if result["kind"] in ("passed", "unreadable", "not_graded"):
