@@ -30,6 +30,24 @@ def test_complete_quiz_by_keyboard_across_reload(show, axe):
     page.get_by_role("button", name="Begin").wait_for()
 
 
+@pytest.mark.parametrize(("width", "height"), [(1280, 800), (360, 480)])
+def test_next_never_uncovers_a_choice_and_each_screen_is_in_view(show, width, height):
+    page = show(Quiz(), request="null", width=width, height=height)
+    page.add_style_tag(content="body { padding-block: 100vh }")
+    page.get_by_role("button", name="Begin").click()
+    for _ in POSTTEST:
+        expect(page.locator(".cl-prompt")).to_be_in_viewport(ratio=0.99)
+        expect(page.locator("[aria-pressed=true]")).to_have_count(0)
+        last = page.locator("[data-choice]").last
+        last.evaluate("choice => choice.scrollIntoView({ block: 'center' })")
+        last.click()
+        box = page.locator("[data-do=next]").bounding_box()
+        x, y = box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
+        page.mouse.click(x, y)
+        assert not page.evaluate("([x, y]) => !!document.elementFromPoint(x, y).closest('[data-choice]')", [x, y])
+    expect(page.locator(".cl-feedback")).to_be_in_viewport(ratio=0.99)
+
+
 def test_answer_changes_no_other_in_storage(show):
     page = show(Quiz(), request="null")
     page.get_by_role("button", name="Begin").click()

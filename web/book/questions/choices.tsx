@@ -10,9 +10,16 @@ export const getFeedback = (correct: boolean) =>
 export const Mark = ({ correct }: { correct: boolean }) =>
   correct ? <Icon name="check" /> : <SignIcon sign="cross" />;
 
-export const PillButton = (props: { action: string; text: string; onClick(): void }) => (
-  <button class="cl-pill-button" data-do={props.action} onClick={props.onClick}>
-    <Text>{props.text}</Text>
+interface PillButtonProps {
+  action: string;
+  text: string;
+  disabled?: boolean;
+  onClick(): void;
+}
+
+export const PillButton = ({ action, text, disabled, onClick }: PillButtonProps) => (
+  <button class="cl-pill-button" data-do={action} disabled={disabled} onClick={onClick}>
+    <Text>{text}</Text>
   </button>
 );
 

@@ -11,7 +11,7 @@ import type { QuizQuestion } from "./payload.ts";
 
 interface SeriesProps {
   title: string;
-  /** Identifies what is shown. When it changes, the focus returns to the top. */
+  /** Identifies what is shown. When it changes, the focus and the view return to its top. */
   screen: string;
   announcement: string;
   children: ComponentChildren;
@@ -21,8 +21,12 @@ export function Series({ title, screen, announcement, children }: SeriesProps) {
   const body = useRef<HTMLDivElement>(null);
   const previous = useRef(screen);
   useLayoutEffect(() => {
-    if (screen !== previous.current) body.current?.focus(NO_SCROLL);
+    if (screen === previous.current) return;
     previous.current = screen;
+    body.current!.focus(NO_SCROLL);
+    // Scrolling any farther could bring a choice under the pointer.
+    const top = body.current!.querySelector(".cl-begin, .cl-prompt, .cl-feedback")!;
+    top.scrollIntoView({ block: "nearest", behavior: "instant" });
   });
   return (
     <section class="cl-question" aria-label={title}>
