@@ -34,6 +34,12 @@ def wait_for_effects(page):
 
 
 def download_code(editor):
+    """Return what Download saves, without the check that the playground adds."""
+    code, _, _ = download_file(editor).partition("\n\n\n# Run this file to repeat")
+    return code
+
+
+def download_file(editor):
     with editor.locator(".cl-task").page.expect_download() as download:
         editor.get_by_role("button", name="Download", exact=True).click()
     return download.value.path().read_text(encoding="utf-8")

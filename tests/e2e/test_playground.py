@@ -1,6 +1,8 @@
 """Browser tests for the protocol playground."""
 
 import re
+import subprocess
+import sys
 
 import pytest
 from playwright.sync_api import expect
@@ -8,7 +10,16 @@ from playwright.sync_api import expect
 from consensus_book.exercises import read_template
 from consensus_book.widgets import YourProtocol
 from tests.browser import page_factory, resize
-from tests.e2e.editor import check, download_code, enter_code, get_headline, list_font_sizes, open_playground, restore
+from tests.e2e.editor import (
+    check,
+    download_code,
+    download_file,
+    enter_code,
+    get_headline,
+    list_font_sizes,
+    open_playground,
+    restore,
+)
 from tests.e2e.harness import open_widget
 from tests.e2e.sharing import encode_link, explore, simulate_branch
 
@@ -67,7 +78,26 @@ def test_download_saves_the_code(page, harness_url):
     with page.expect_download() as download:
         page.get_by_role("button", name="Download").click()
     assert download.value.suggested_filename == "playground.py"
-    assert download.value.path().read_text(encoding="utf-8") == "# mine, déjà vu"
+    assert download.value.path().read_text(encoding="utf-8").startswith("# mine, déjà vu\n")
+
+
+def test_downloaded_file_repeats_the_check(show, tmp_path):
+    page = show(YourProtocol())
+    choose(page, "Coordinator")
+    page.get_by_label("Nodes").select_option(label="4")
+    page.get_by_label("Topology").select_option(label="star with A at the center")
+    page.get_by_label("Custom property").fill('never(lambda c: c.crashed, name="No \\"crash\\" é")')
+    for crashes, headline in ("1", "are violated"), ("0", "Passed"):
+        page.get_by_label("Crashes").select_option(label=crashes)
+        check(page)
+        file = download_file(page)
+        (tmp_path / "playground.py").write_text(file, encoding="utf-8")
+        command = [sys.executable, "-X", "utf8", "playground.py"]
+        printed = subprocess.check_output(command, cwd=tmp_path, encoding="utf-8")
+        assert headline in get_headline(page) and printed.startswith(get_headline(page))
+        for shown in page.locator(".cl-why, .cl-lines li").all_inner_texts():
+            assert shown in printed
+        enter_code(page, file)  # as whoever receives it may
 
 
 def choose(page, title):

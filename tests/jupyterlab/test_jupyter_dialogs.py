@@ -56,6 +56,9 @@ def test_failed_save_is_shown_and_typing_goes_on(jupyter, box):
         page.keyboard.type(key)
     expect(editor.locator(box)).to_be_focused()
     assert download_code(editor) == "# EscapeEnter"
+    expect(editor.locator(".cl-save-warning")).to_contain_text("The notebook wasn't saved")
+    page.keyboard.press("Control+s")
+    expect(editor.locator(".cl-save-warning")).to_be_empty()
     close(page)
     expect(page.locator("dialog")).to_have_count(0)
 

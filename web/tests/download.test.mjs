@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { addContext } from "../book/editor/download.ts";
+import { addCheck, addContext } from "../book/editor/download.ts";
 
 const STARTER = `from consensus_lab import Message, Node
 from consensus_lab.protocols.raft import (
@@ -45,4 +45,14 @@ test("an import from __future__ stays first", () => {
   const future = "from __future__ import annotations\n";
   const file = addContext(`${future}x = Node`, STARTER);
   assert.equal(file.lastIndexOf(future), 0);
+});
+
+test("the playground's check replaces one that was pasted in, and no code is lost", () => {
+  const withCheck = (code) => addCheck(code, { n: 4 }, "", 10);
+  const pasted = addCheck("x = 1\n", { n: 2 }, 'never(lambda c: "\\n")', 5);
+  assert.equal(withCheck(pasted), withCheck("x = 1\n"));
+  assert.equal(withCheck(pasted.trimEnd()), withCheck("x = 1\n"));
+  assert.equal(withCheck(`${pasted}y = 2`), withCheck("x = 1\n\ny = 2"));
+  const edited = pasted.replace("    print(outcome)", "    print(outcome)\n    mine()");
+  assert.ok(withCheck(edited).startsWith(edited));
 });

@@ -24,11 +24,15 @@ function open(stored = {}, notebookOptions = undefined) {
     getMetadata: () => metadata,
     setMetadata: (_key, value) => (metadata = value),
     onWrite() {},
+    onWriteFailure() {},
     onMetadataChange() {},
   };
   const draft = openDraft(name, { name: "", code: STARTER }, [], notebook);
   const reload = () => open(JSON.parse(texts.get(key)));
-  return { ...draft, reload, getAnswer: () => metadata.answers[name] };
+  /** Reload, and in a notebook, save it first. */
+  const reopen = () =>
+    open(JSON.parse(texts.get(key)), notebookOptions && { answer: metadata.answers[name] });
+  return { ...draft, reload, reopen, getAnswer: () => metadata.answers[name] };
 }
 const openInNotebook = (answer, stored) => open(stored, { answer });
 const read = (draft) => [draft.text.value, draft.property.value, draft.settings.value];
@@ -119,4 +123,88 @@ test("a pass doesn't store code that was reset during its check", () => {
   draft.reset();
   draft.recordCheck("# mine", true);
   assert.equal(draft.getAnswer(), undefined);
+});
+
+/** Return a function that gives the same numbers, each below its argument, for the same seed. */
+function createRandom(seed) {
+  return (limit) => {
+    seed = (seed * 48271) % 2147483647;
+    return seed % limit;
+  };
+}
+
+/** Return the actions of an editor, whose history has each change to its text until a reload. */
+function createEditor(create, random) {
+  const editor = { draft: create(), beforeReset: STARTER };
+  let undone = [];
+  let done = [];
+  const getText = () => editor.draft.text.value;
+  const record = (change) => () => {
+    const before = getText();
+    change();
+    if (getText() === before) return;
+    done.push(before);
+    undone = [];
+  };
+  function travel(from, to) {
+    if (!from.length) return;
+    to.push(getText());
+    editor.draft.edit(from.pop(), 0); // Two similar versions differ by too little for a backup.
+  }
+  editor.actions = {
+    type: record(() => editor.draft.edit(`${getText()}${random(10)}`, 0)),
+    paste: record(() => paste(editor.draft, `# ${random(1e6)}`)),
+    restore: record(() => editor.draft.restore()),
+    undo: () => travel(done, undone),
+    redo: () => travel(undone, done),
+    reload() {
+      editor.draft = editor.draft.reopen();
+      [done, undone] = [[], []];
+    },
+    reset: record(() => {
+      if (getText() !== STARTER) editor.beforeReset = getText();
+      editor.draft.reset();
+    }),
+  };
+  return editor;
+}
+
+/** Return each code that pressing Restore again and again shows after a reload. */
+function listReachable(draft) {
+  const reloaded = draft.reopen();
+  const codes = new Set();
+  while (!codes.has(reloaded.text.value)) {
+    codes.add(reloaded.text.value);
+    reloaded.restore();
+  }
+  return codes;
+}
+
+for (const [place, create] of Object.entries({ browser: open, notebook: openInNotebook }))
+  test(`no sequence loses the code from before the last Reset, in the ${place}`, () => {
+    for (let seed = 1; seed <= 100; seed++) {
+      const random = createRandom(seed);
+      const editor = createEditor(create, random);
+      const names = Object.keys(editor.actions);
+      const history = [];
+      for (let count = 0; count < 20; count++) {
+        history.push(names[random(names.length)]);
+        editor.actions[history.at(-1)]();
+        const isKept =
+          editor.beforeReset === STARTER || listReachable(editor.draft).has(editor.beforeReset);
+        assert.ok(isKept, `seed ${seed}: ${history.join(", ")}`);
+      }
+    }
+  });
+
+test("the code from before the last Reset outlasts the limit on backups", () => {
+  const editor = createEditor(open, createRandom(1));
+  const { paste, reset, restore, type } = editor.actions;
+  for (let count = 0; count < 30; count++) paste();
+  reset();
+  for (let count = 0; count < 60; count++) paste();
+  assert.ok(listReachable(editor.draft).has(editor.beforeReset));
+  for (let count = 0; count < 60; count++) [restore, type].forEach((action) => action());
+  const reachable = listReachable(editor.draft);
+  assert.ok(reachable.has(editor.beforeReset) && reachable.size <= 51);
 });

@@ -21,6 +21,7 @@ function open(metadata, path = "a.ipynb") {
       },
       onMetadataChange: (listener) => (listeners.change = listener),
       onWrite: (listener) => (listeners.write = listener),
+      onWriteFailure: (listener) => (listeners.fail = listener),
     },
     () => {},
   );
@@ -29,7 +30,7 @@ function open(metadata, path = "a.ipynb") {
     metadata = file;
     listeners.change("consensus_lab");
   }
-  return { ...answers, write, revert, getMetadata: () => metadata };
+  return { ...answers, write, fail: listeners.fail, revert, getMetadata: () => metadata };
 }
 
 const encode = (code) => ({ version: 1, answers: { task: { code } } });
@@ -97,4 +98,18 @@ test("an answer with Windows's line endings is the same answer", () => {
   const notebook = open(encode("a\r\nb"));
   notebook.store("task", { code: "a\nb" });
   assert.deepEqual(notebook.getMetadata(), encode("a\r\nb"));
+});
+
+test("an answer that a failed save has left out is unsaved until a save succeeds", () => {
+  clearStorage();
+  const answers = open(encode("stored"));
+  for (const code of ["first", "second"]) {
+    answers.store("task", { code });
+    assert.ok(!answers.hasFailedToSave("task"));
+    answers.fail();
+    answers.store("task", { code: `${code}!` });
+    assert.ok(answers.hasFailedToSave("task") && !answers.hasFailedToSave("other"));
+    answers.write();
+    assert.ok(!answers.hasFailedToSave("task"));
+  }
 });

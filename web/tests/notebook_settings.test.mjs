@@ -10,6 +10,7 @@ function open(playground) {
     getMetadata: () => writes.at(-1) ?? { version: 1, answers: { playground } },
     setMetadata: (_key, value) => writes.push(value),
     onWrite() {},
+    onWriteFailure() {},
     onMetadataChange() {},
   };
   return { answers: openAnswers(notebook, () => {}), writes };

@@ -8,6 +8,7 @@ True
 from consensus_book.catalog import CATALOG
 from consensus_book.challenges.paxos.scaffolding import Acceptor, Ballots, Proposer
 from consensus_book.grading.adversary import Adversary, Schedules
+from consensus_book.grading.editor.downloads import check_playground
 from consensus_book.grading.exercise import Case, Exercise, can_decide
 from consensus_book.grading.outcome import Outcome, set_outcome_renderer
 from consensus_book.grading.playground import read_template
@@ -23,6 +24,7 @@ __all__ = [
     "Proposer",
     "Schedules",
     "can_decide",
+    "check_playground",
     "read_template",
 ]
 

@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from consensus_book.exercises import check_playground
 from consensus_book.grading.playground import (
     SETTINGS,
     TEMPLATE_SETTINGS,
@@ -211,3 +212,12 @@ def test_lost_messages_on_a_lossy_network_blame_the_menus():
     result = check_code(read_template("coordinator"), "playground", system={"network": "lossy", "losses": 1})
     assert result["headline"] == "These settings can't be combined"
     assert result["why"].endswith("Set Lost messages to 0, or Network to reliable.")
+
+
+def test_downloaded_file_checks_the_protocol_that_is_defined_last():
+    first = "class Mine(Node):\n    def propose(self, value): pass\n    def receive(self, sender, message): pass\n"
+    code = f"from consensus_lab import Node\n{first}\n{read_template('coordinator')}\n"
+    for ending, is_right in ("", True), (first, False):
+        namespace = {"__name__": "__main__"}
+        exec(code + ending, namespace)
+        assert check_playground(namespace, {}).passed == is_right

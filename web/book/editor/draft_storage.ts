@@ -26,6 +26,8 @@ export type TemplateId = Pick<Template, "name">;
 export interface Saved extends Version {
   /** Other versions. The last one is restored first. */
   backups: Version[];
+  /** The code that the last Reset replaced, whose backup is never dropped. */
+  beforeReset: string | null;
   /** The code that last passed the exercise. */
   passed: string | null;
 }
@@ -33,21 +35,27 @@ export interface Saved extends Version {
 const sanitize = (stored: Record<string, unknown>): Saved => ({
   ...parseVersion(stored),
   backups: parseBackups(stored),
+  beforeReset: typeof stored.beforeReset === "string" ? stored.beforeReset : null,
   passed: typeof stored.passed === "string" ? stored.passed : null,
 });
 
 const isSame = (a: Saved, b: Saved) => JSON.stringify(a) === JSON.stringify(b);
 
 /** Add `other`, which is about to be replaced, to the backups of `saved`. */
-export function backUp(saved: Saved, other: Saved): Saved {
-  const all = [...saved.backups, ...other.backups, parseVersion(other)];
+export const backUp = (saved: Saved, other: Saved) =>
+  replaceBackups(saved, [...saved.backups, ...other.backups, parseVersion(other)]);
+
+/** Give a draft some backups, without those that repeat another or are over the limit. */
+export function replaceBackups(saved: Saved, all: Version[]): Saved {
   const isLastCopy = (version: Version, index: number) =>
     index === all.findLastIndex((copy) => isSameVersion(copy, version));
   const backups = all.filter(isLastCopy).filter(hasTyping);
+  const kept = backups.findLast(({ text }) => text !== null && text === saved.beforeReset);
   // Drop from the middle, because both ends matter. The end has the newest backups. The front has
   // the reader's first version, or the code that `restore` in drafts.ts has just replaced.
-  const excess = backups.length - MAX_BACKUPS;
-  if (excess > 0) backups.splice(MAX_BACKUPS / 2, excess);
+  const middle = MAX_BACKUPS / 2;
+  while (backups.length > MAX_BACKUPS)
+    backups.splice(backups[middle] === kept ? middle + 1 : middle, 1);
   return { ...saved, backups };
 }
 

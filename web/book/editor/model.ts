@@ -58,11 +58,17 @@ interface ResultModel extends ReturnType<typeof createReplayState> {
 }
 export type ResultProps = { model: ResultModel };
 
-/** Return a handle for the figure that plays a result, and the step that it shows. */
+/** Return a handle for the figure that plays a result, and the run and the step that it shows. */
 export function createReplayState(checked: ReadonlySignal<Checked | null>) {
   const reported = signal<Position | null>(null);
+  const chosen = signal<{ checked: Checked | null; index: number } | null>(null);
   return {
     figure: createRef<Handle>(),
+    /** The index of the result's run that the figure plays. */
+    runIndex: computed(() => (chosen.value?.checked === checked.value ? chosen.value.index : 0)),
+    chooseRun(index: number) {
+      chosen.value = { checked: checked.value, index };
+    },
     /** Null until the figure of the current result has reported a step. */
     position: computed(() => (reported.value?.checked === checked.value ? reported.value : null)),
     reportPosition(shown: Position) {

@@ -88,6 +88,7 @@ function createAnswers(notebook: Notebook, onChange: () => void) {
   const edited = new Set<string>();
   const recovered = new Map<string, Answer>();
   let isStoring = false;
+  let hasSaveFailed = false;
 
   for (const [name, edit] of Object.entries(openUnsaved().read())) {
     const base = parseAnswer(edit?.base);
@@ -106,11 +107,19 @@ function createAnswers(notebook: Notebook, onChange: () => void) {
     if (isUnsaved || previous) store.write(edits);
   }
 
+  function setSaveFailed(hasFailed: boolean) {
+    if (hasFailed === hasSaveFailed) return;
+    hasSaveFailed = hasFailed;
+    onChange();
+  }
+
   notebook.onWrite((metadata) => {
     // After a conflict, a save can end by reading the file instead, which empties `edited`.
     if (edited.size) inFile = metadata[METADATA_KEY];
     edited.forEach(rememberUnsaved);
+    setSaveFailed(false);
   });
+  notebook.onWriteFailure(() => setSaveFailed(true));
   notebook.onMetadataChange((key) => {
     if (key !== METADATA_KEY || isStoring) return;
     inFile = readMetadata(); // The file has been read again.
@@ -123,6 +132,9 @@ function createAnswers(notebook: Notebook, onChange: () => void) {
   return {
     getStored,
     getRecovered: (name: string) => recovered.get(name),
+    /** Whether the last save failed, and the file lacks an answer as it is now. */
+    hasFailedToSave: (name: string) =>
+      hasSaveFailed && !isSame(getStored(name), findAnswer(inFile, name)),
     /** Whether a later release has written the answers, in a form that this one must leave alone. */
     isLocked: () => isFromLaterRelease(readMetadata()),
     /** Put an answer in the notebook, or remove it. */

@@ -33,7 +33,11 @@ export function openNotebookSlot(notebook: Notebook, name: string, template: Tem
   const answerName = `${name} ${template.name}`.trim();
   const versions = computed(() => {
     void syncCount.value; // The answers aren't signals, since other widgets change them too.
-    return { stored: answers.getStored(answerName), recovered: answers.getRecovered(answerName) };
+    return {
+      stored: answers.getStored(answerName),
+      recovered: answers.getRecovered(answerName),
+      hasFailedToSave: answers.hasFailedToSave(answerName),
+    };
   });
   const current = computed((): Saved => {
     const { stored, recovered } = versions.value;
@@ -66,5 +70,6 @@ export function openNotebookSlot(notebook: Notebook, name: string, template: Tem
     });
   }
   // The notebook has the code, even if the browser can't save it.
-  return { key: browser.key, current, isSaved: computed(() => true), save, origin, store };
+  const isSaved = computed(() => !versions.value.hasFailedToSave);
+  return { key: browser.key, current, isSaved, save, origin, store };
 }

@@ -9,11 +9,14 @@ import { Icon } from "#lab/ui/icons.tsx";
 import { Announcement, LiveRegion } from "#lab/ui/live_region.tsx";
 import { Notice } from "#lab/ui/notice.tsx";
 import { Text } from "#lab/ui/text.tsx";
-import { addContext, download } from "./download.ts";
+import { addCheck, addContext, download } from "./download.ts";
 import type { ModelProps } from "./model.ts";
 import type { CheckResult } from "./payload.ts";
+import { TIME_LIMIT } from "./settings.ts";
 
 const NOT_SAVED = "This browser can't save your code. Download it before you leave the page.";
+const SAVE_FAILED =
+  "The notebook wasn't saved, so its file doesn't have this code. Save it again, or press Download.";
 const RESTORE_TOOLTIP = "Bring back code that you reset or replaced. Press again for older code.";
 
 /** Return what a screen reader says when a check ends. */
@@ -22,18 +25,22 @@ const summarize = ({ headline, note, comparison, why }: CheckResult) =>
 
 /** `children` are more buttons. */
 export function Toolbar({ model, children }: ModelProps & { children?: ComponentChildren }) {
-  const { tasks, payload } = model;
+  const { tasks, payload, menus } = model;
   const draft = model.draft.value;
   const isRunning = tasks.isPending();
   const checked = model.checked.value;
+  const warning = draft.origin.value === undefined ? NOT_SAVED : SAVE_FAILED;
   const checkButton = useRef<HTMLButtonElement>(null);
   const restoreButton = useRef<HTMLButtonElement>(null);
   const afterRender = useAfterRender();
 
   function downloadCode() {
     const starter = payload.class_name ? payload.templates[0].code : "";
-    const context = payload.context ?? starter; // The playground's code builds on nothing.
-    download(`${payload.name}.py`, addContext(draft.text.value, context));
+    const code = draft.text.value;
+    const file = payload.budgets
+      ? addCheck(code, menus.system.value, draft.property.value, menus.get(TIME_LIMIT))
+      : addContext(code, payload.context ?? starter);
+    download(`${payload.name}.py`, file);
   }
   function reset() {
     draft.reset();
@@ -42,7 +49,7 @@ export function Toolbar({ model, children }: ModelProps & { children?: Component
   return (
     <>
       <LiveRegion as="p" class="cl-save-warning" role="status">
-        <Text>{!draft.isSaved.value && NOT_SAVED}</Text>
+        <Text>{!draft.isSaved.value && warning}</Text>
       </LiveRegion>
       <div class="cl-tools">
         <button

@@ -25,6 +25,8 @@ export interface Handle {
   goTo(k: number): void;
   play(): void;
   pause(): void;
+  /** In a figure, return to the run that it opened with. */
+  reset?(): void;
   /** Return false to have the host say that the link's target is gone. */
   openLink(query: URLSearchParams): void | false;
 }

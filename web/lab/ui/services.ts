@@ -35,6 +35,8 @@ export interface Notebook {
   onMetadataChange(listener: (key: string) => void): void;
   /** Call a function with the metadata that was written, each time that the notebook is saved. */
   onWrite(listener: (metadata: Record<string, unknown>) => void): void;
+  /** Call a function each time that a save fails or is canceled. */
+  onWriteFailure(listener: () => void): void;
 }
 
 export interface Services {

@@ -8,6 +8,7 @@ In reading order:
 - `checking`: what happens when the reader presses Check.
 - `check_result`: an `Outcome` as JSON, with runs to replay.
 - `outcome_view`: the result panel without an editor.
+- `downloads`: the check that a file from the playground repeats.
 
 The front end is in ``web/book/editor``.
 """
