@@ -17,7 +17,7 @@ from tests.e2e.editor import (
     wait_for_effects,
 )
 from tests.e2e.harness import open_widget
-from tests.e2e.sharing import expect_step, explore, open_tab, press, simulate_branch
+from tests.e2e.sharing import explore, press, simulate_branch
 from tests.verdict_table import TABLE
 
 FIRST_EXERCISE = CATALOG["single_coordinator"]
@@ -211,11 +211,8 @@ def test_where_it_went_wrong_returns_to_the_run_that_was_checked(show):
     check(page)
     position = page.locator(".cl-position", has_text="of")
     original = position.inner_text()
-    for node in "A", "B":
-        stage = explore(page)
-        open_tab(stage, "What if")
-        stage.get_by_role("button", name=f"Crash {node}").click()
-        expect_step(stage, 1)
+    for _ in range(2):
+        simulate_branch(explore(page))
         press(page, "Back to the text")
         expect(position).not_to_have_text(original)
         page.get_by_role("button", name="Where it went wrong").click()

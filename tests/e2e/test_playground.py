@@ -87,7 +87,7 @@ def test_downloaded_file_repeats_the_check(show, tmp_path):
     page.get_by_label("Nodes").select_option(label="4")
     page.get_by_label("Topology").select_option(label="star with A at the center")
     page.get_by_label("Custom property").fill('never(lambda c: c.crashed, name="No \\"crash\\" é")')
-    for crashes, headline in ("1", "are violated"), ("0", "Passed"):
+    for crashes, headline in ("1", "are violated"), ("0", "Termination is violated"):
         page.get_by_label("Crashes").select_option(label=crashes)
         check(page)
         file = download_file(page)
