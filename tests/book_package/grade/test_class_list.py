@@ -117,3 +117,19 @@ def test_interrupted_command_has_listed_its_new_students(course):
     with pytest.raises(SystemExit):
         course.grade("more", "--add-students", marker=mark_one)
     assert course.grade("more") == CLASS | {"dee": "passed", "eve": "passed"}
+
+
+def test_new_students_are_named_and_a_wrong_one_can_be_corrected(course, capsys):
+    course.hand_in("late", {"Bob/a.py": PASS, "ada/a.py": FAIL}, "--add-students")
+    assert "grades.csv:\n  'Bob'; the closest earlier name is 'bob'\n\n" in capsys.readouterr().out
+    rows = read_records(course.table)
+    write_records(course.table, [row | {"gradebook_row": row["gradebook_row"].replace("Bob", "bob")} for row in rows])
+    assert course.grade("class") == CLASS | {"bob": "passed"}
+
+
+@pytest.mark.parametrize("options", [[], ["--student", "bob"]])
+def test_file_that_counts_for_another_student_is_named(course, capsys, options):
+    course.hand_in("Downloads", {"cake.py": PASS}, "--student", "ada")
+    assert "already counts" not in capsys.readouterr().out
+    course.grade("Downloads/cake.py", *options)
+    assert "delete that row in grades.csv:\n  ada: cake.py, for cake\n\n" in capsys.readouterr().out

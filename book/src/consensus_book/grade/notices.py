@@ -11,6 +11,9 @@ from consensus_book.grade.records.layout import STUDENT
 from consensus_book.grade.records.standings import PASSED
 from consensus_book.grade.text import align
 
+REASSIGN = f"put the right name in the gradebook_row of their rows in {GRADES_FILE}"
+WITHDRAW = f"delete that row in {GRADES_FILE}"
+
 
 def print_grades(grades: Sequence[Grade]) -> None:
     """Print a line for each file, and a summary."""
@@ -45,6 +48,27 @@ def print_unclaimed(source: Source, known: ClassList) -> None:
     print(f"{source._replace(student='')} counts for nobody, because {reason}", fix, sep="\n", end="\n\n")
 
 
+def print_newcomers(students: Collection[str], known: ClassList) -> None:
+    """Name the students who have joined an existing class."""
+    new = [name for name in students if known.students and name not in known.students]
+    lines = [f"{name!r}; the closest earlier name is {known.find_closest(name)}" for name in new]
+    _print_list(f"These students are new. If one isn't, {REASSIGN}:", lines)
+
+
+def print_shared_files(gradebook: Gradebook, grades: Sequence[Grade]) -> None:
+    """Name the students who are credited with a file that has now been graded as someone else's, or as nobody's."""
+    lines = set()
+    for exercise, column in gradebook.columns.items():
+        folder = gradebook.layout.folders[exercise]
+        new = {(each.find_file(folder), each.code_digest): each for each in grades if each.graded_for == exercise}
+        for student, standing in column.items():
+            for old in standing.attempts + standing.outdated:
+                same = new.get((old.find_file(folder), old.code_digest))
+                if same and same.student != student:
+                    lines.add(f"{student}: {old.file}, for {exercise}")
+    _print_list(f"The same file already counts for these students. If it isn't theirs, {WITHDRAW}:", lines)
+
+
 def print_regrades(before: Gradebook, after: Gradebook) -> None:
     """Name the attempts that counted `before`, and whose verdict has been replaced since."""
     for exercise, column in before.columns.items():
@@ -66,7 +90,8 @@ def print_notices(gradebook: Gradebook, exercises: Collection[str]) -> None:
             _print_list(f"These students have both a pass and a failure in {exercise}, and the pass counts:", mixed)
         _print_list(
             f"{exercise} has changed, so these attempts don't count. If a file has moved, grade it with "
-            f"--student NAME. If it is gone, delete its row in {GRADES_FILE}. Otherwise, grade them again:",
+            f"--student NAME. If it is gone, or another student's has replaced it, {WITHDRAW}. Otherwise, "
+            "grade them again:",
             {
                 f"{row.student}: {row.file}, from {row.find_source(gradebook.layout.folders[exercise])}"
                 for each in column.values()

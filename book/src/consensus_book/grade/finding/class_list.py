@@ -40,7 +40,7 @@ class ClassList(NamedTuple):
         lines = [f"  {name!r}, in {places[name]}; the closest name is {self.find_closest(name)}\n" for name in new]
         raise UsageError(
             f"each student must be in the gradebook, but these names are new, so nothing was graded:\n{''.join(lines)}"
-            "For a known student's work, grade it by itself with --student NAME, or rename it to that name.\n"
+            "For a known student's work, rename it to their name, or move it out and grade it with --student NAME.\n"
             "If these really are new students, add --add-students."
         )
 

@@ -60,6 +60,11 @@ class Grade(NamedTuple):
         path = Path(os.path.normpath(folder.resolve() / self.graded_from))
         return Source(path, self.student if self.named_by == "option" else "")
 
+    def find_file(self, folder: Path) -> Path:
+        """Return where the file was, given the table's folder."""
+        path = self.find_source(folder).path
+        return path / self.file if self.graded_from.endswith("/") else path
+
 
 def build_grade(mark: Mark, folder: Path) -> Grade:
     """Return a row for the table in `folder`. Its reason is followed by each check that mentions timeouts."""
