@@ -70,7 +70,7 @@ def test_drop_removes_one_of_two_copies():
     assert [record.outcome for record in run.message_records] == ["drop", "deliver"]
     assert run.last.state(1)["received"] == (0,) and run.last.remaining_budgets.losses == 0
     assert Run.from_json(run.to_json(), DoubleSender) == run and '"losses":1' in run.to_json()
-    assert "losses" not in Run(System(DoubleSender, 2)).to_json()
+    assert '"losses"' not in Run(System(DoubleSender, 2)).to_json()
 
 
 def test_loss_budget_errors_suggest_fix():

@@ -1,14 +1,11 @@
-"""Break the tie in ``max(set(votes), key=votes.count)`` as real processes might, but the same way in every run.
+"""Replace a few built-in names with *stand-ins*, while a user's code that needs them is running.
 
-`max` returns the first of equally good items, and a set of strings iterates differently in each process. So real nodes
-can break that tie differently. Nodes that share a process would all agree, and which item wins would change from one
-process to the next.
+- `set` and `frozenset` build the sets of `consensus_lab.model.values.new_sets`, whose order we choose.
+- `max`, `min` and `sorted` with ``key=`` see any set in that order, even one from a display or a comprehension.
+- `type` returns the built-in class for one of our subclasses, so that ``type(self.votes) is dict``.
 
-So while code that has such a call is running, `max`, `min` and `sorted` are replaced with *stand-ins*. A stand-in sees
-the set sorted, or in reverse if the current `Trial` says so, as it does at a node with an odd ID. It also tells the
-trial if the two orders give different results, so that a violation can say that a tie was broken.
-
-The sets in fields and messages need none of this, because they iterate in sorted order even in a real cluster.
+Python and its libraries test for the exact classes, so those three are replaced only in the globals of the user's
+modules. A stand-in equals its original, and only ``is`` tells them apart. So code that may ask that gets the original.
 """
 
 # This module inspects arbitrary values, whose types are unknown.
@@ -17,37 +14,44 @@ The sets in fields and messages need none of this, because they iterate in sorte
 import builtins
 import operator
 import sys
-from collections.abc import Callable, Iterable
-from dataclasses import fields, is_dataclass
-from datetime import date, time
-from enum import Enum
+from collections import defaultdict
+from collections.abc import Callable, Collection
 from functools import partial
-from traceback import walk_stack
-from types import FunctionType
+from types import FrameType, FunctionType
 from typing import Any
 
-from consensus_lab.model.introspection.new_types import FrozenDict, Sentinel
-from consensus_lab.model.introspection.source import is_written_by_dataclass, list_identity_tests, list_keyed_calls
-from consensus_lab.model.node import Node
-from consensus_lab.model.values import Value
-from consensus_lab.model.values.ordering import get_trial, sort_canonically
-from consensus_lab.model.values.snapshots import MessageBase
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.introspection.source import (
+    find_next_operation,
+    list_globals,
+    list_identity_tests,
+    list_keyed_calls,
+    list_strings,
+    list_uncalled_globals,
+)
+from consensus_lab.model.messages import ENVELOPE_HINT, Envelope
+from consensus_lab.model.values.new_sets import NewFrozenSet, NewSet, adopt, with_adopted_result
+from consensus_lab.model.values.ordering import METHODS_THAT_RETURN_A_SET, SortedFrozenSet, SortedSet
+from consensus_lab.model.values.snapshots import BUILT_IN_DICTS
 
 ORIGINALS: dict[str, Any] = {"max": max, "min": min, "sorted": sorted}
-_active_calls = 0  # how many calls need the stand-ins now, in all threads
+BUILT_IN_CLASSES = BUILT_IN_DICTS | {NewSet: set, SortedSet: set, NewFrozenSet: frozenset, SortedFrozenSet: frozenset}
+NAMING_OPERATIONS = ("LOAD_ATTR", "CONVERT_VALUE", "FORMAT_SIMPLE")  # as in ``type(x).__name__`` and ``f"{type(x)}"``
+
+_active_calls = 0  # how many calls need the functions' stand-ins now, in all threads
+_active_globals: dict[tuple[int, str], int] = defaultdict(int)  # the same for each class, by namespace and name
 
 
-class _StandIn:
-    """A replacement for `max`, `min` or `sorted`. It equals the original, so that it finds the same entry of a dict."""
+class _FunctionStandIn:
+    """A replacement for `max`, `min` or `sorted`."""
 
     def __init__(self, original: Callable[..., Any]) -> None:
         self._original = original
         self.__name__ = original.__name__
 
     def __call__(self, *arguments: Any, **keywords: Any) -> Any:
-        is_keyed = keywords.get("key") is not None and len(arguments) == 1
-        if is_keyed and type(arguments[0]) in (set, frozenset) and any(map(_has_varying_hash, arguments[0])):
-            return self._call_in_both_orders(arguments[0], **keywords)
+        if keywords.get("key") is not None and len(arguments) == 1:
+            return self._original(adopt(*arguments), **keywords)
         return self._original(*arguments, **keywords)
 
     def __eq__(self, other: object) -> bool:
@@ -56,42 +60,89 @@ class _StandIn:
     def __hash__(self) -> int:
         return hash(self._original)
 
-    def _call_in_both_orders(self, values: Iterable[Value], key: Callable[[Value], Any], **keywords: Any) -> Any:
-        items = sort_canonically(values)
-        keys = {id(item): key(item) for item in items}  # As usual, `key` is called once for each item.
 
-        def get_key(item: Value) -> Any:
-            return keys[id(item)]
+class _ClassStandIn(type):
+    """The metaclass of a replacement for a built-in class, which is its base. A replacement has no instances."""
 
-        call = partial(self._original, key=get_key, **keywords)
-        forward = call(items)
-        trial = get_trial()
-        if trial is None:
-            return forward
-        backward = call(reversed(items))
-        if forward is backward or forward == backward:
-            return forward
-        trial.has_broken_tie = True
-        reverses_sets = _is_called_by_odd_node() if trial.is_for_property else trial.reverses_sets
-        return backward if reverses_sets else forward
+    def __new__(cls, name: str, bases: tuple[Any, ...], namespace: dict[str, Any], **options: Any) -> Any:
+        """Create a stand-in, or an ordinary class for a user's ``class Votes(set)``."""
+        if cls not in map(type, bases):
+            return super().__new__(cls, name, bases, namespace)
+        originals: list[Any] = [base.__base__ if type(base) is cls else base for base in bases]
+        return type(name, tuple(originals), namespace, **options)
+
+    def __call__(cls: Any, /, *arguments: Any, **keywords: Any) -> Any:
+        result = cls.__base__(*arguments, **keywords)
+        if cls.__base__ is not type:
+            return adopt(result)
+        if result is Envelope:
+            _reject_envelope_test(arguments[0], sys._getframe(1))  # pyright: ignore[reportPrivateUsage]
+        return BUILT_IN_CLASSES.get(result, result)
+
+    def __instancecheck__(cls: Any, value: object) -> bool:
+        return isinstance(value, cls.__base__)
+
+    def __subclasscheck__(cls: Any, other: type) -> bool:
+        return issubclass(other, cls.__base__)
+
+    def __getitem__(cls: Any, item: object) -> Any:
+        return cls.__base__[item]
+
+    def __eq__(cls, other: object) -> bool:
+        return other is cls or other is cls.__base__
+
+    def __hash__(cls) -> int:
+        return hash(cls.__base__)
 
 
-STAND_INS = {name: _StandIn(original) for name, original in ORIGINALS.items()}
+def _pop(items: set[Any]) -> Any:
+    return items.pop() if type(items) in BUILT_IN_CLASSES else set.pop(items)
 
 
-def make_caller(functions: Iterable[FunctionType]) -> Callable[..., Any]:
+def _create_stand_in(original: type) -> type:
+    """Return a class's stand-in, with the methods that are called on the class, as in ``set.union(*groups)``."""
+    names = [name for name in METHODS_THAT_RETURN_A_SET if hasattr(original, name) and not name.startswith("__")]
+    members: dict[str, Any] = {name: with_adopted_result(getattr(original, name)) for name in names}
+    if original is set:
+        members["pop"] = _pop
+    return _ClassStandIn(original.__name__, (original,), members | {"__module__": "builtins"})
+
+
+FUNCTIONS = {name: _FunctionStandIn(original) for name, original in ORIGINALS.items()}
+CLASSES = {original.__name__: _create_stand_in(original) for original in (set, frozenset, type)}
+
+
+def make_caller(functions: Collection[FunctionType]) -> Callable[..., Any]:
     """Return a function like `operator.call`, which provides the stand-ins that `functions` need during the call."""
+    names = _choose_names(functions)
+    places = {}
+    for function in functions:
+        for name in names.intersection(CLASSES, list_globals(function.__code__)):
+            places[id(function.__globals__), name] = function.__globals__
+    call: Callable[..., Any] = operator.call
+    for (_, name), namespace in places.items():
+        call = partial(_call_with_global, namespace, name, call)
+    if stand_ins := {name: FUNCTIONS[name] for name in names.intersection(FUNCTIONS)}:
+        call = partial(_call_with_builtins, stand_ins, call)
+    return call
+
+
+def _choose_names(functions: Collection[FunctionType]) -> set[str]:
+    """Return the names that some code uses, and can't tell from their stand-ins."""
     codes = [function.__code__ for function in functions]
-    names = {name for code in codes for name in list_keyed_calls(code) if name in STAND_INS}
-    if names:  # A stand-in would make ``f is max`` false.
-        names -= {name for code in codes for name in list_identity_tests(code)}
+    names = {name for code in codes for name in list_keyed_calls(code) if name in FUNCTIONS}
+    names |= {name for code in codes for name in list_globals(code) if name in CLASSES}
     if not names:
-        return operator.call
-    return partial(_call_with, {name: STAND_INS[name] for name in names})
+        return names
+    if "type" in names or any("__class__" in code.co_names for code in codes):
+        # A class that is passed as a value may end up in ``type(x) is kind``. The real `type` would reveal the others.
+        passed = {name for code in codes for name in list_uncalled_globals(code) if name in CLASSES}
+        names -= CLASSES.keys() if "type" in passed else passed
+    return names - {name for code in codes for name in list_identity_tests(code)}
 
 
-def _call_with(
-    stand_ins: dict[str, _StandIn], function: Callable[..., Any], /, *arguments: Any, **keywords: Any
+def _call_with_builtins(
+    stand_ins: dict[str, _FunctionStandIn], function: Callable[..., Any], /, *arguments: Any, **keywords: Any
 ) -> Any:
     global _active_calls
     # Python switches threads and handles Ctrl-C only at a call or a loop, so the bookkeeping must have neither.
@@ -106,27 +157,27 @@ def _call_with(
             namespace |= ORIGINALS
 
 
-def _is_called_by_odd_node() -> bool:
-    """Return whether a method of a node with an odd ID is running. It must answer a property as it does a handler."""
-    for frame, _ in walk_stack(sys._getframe()):  # pyright: ignore[reportPrivateUsage]
-        caller = frame.f_locals.get("self")
-        if isinstance(caller, Node):
-            return caller.id % 2 == 1
-    return False
+def _call_with_global(
+    namespace: dict[str, Any], name: str, function: Callable[..., Any], /, *arguments: Any, **keywords: Any
+) -> Any:
+    key = id(namespace), name
+    _active_globals[key] += 1  # This bookkeeping has neither a call nor a loop either.
+    try:
+        if name not in namespace:  # The user may have a global of that name.
+            namespace[name] = CLASSES[name]
+        return function(*arguments, **keywords)
+    finally:
+        _active_globals[key] -= 1
+        if not _active_globals[key] and name in namespace and namespace[name] is CLASSES[name]:
+            del namespace[name]
 
 
-def _has_varying_hash(value: Value) -> bool:
-    """Return whether a value's hash is known to differ between processes, as that of a number doesn't."""
-    cls = type(value)
-    method = cls.__hash__
-    if method in (str.__hash__, bytes.__hash__, Enum.__hash__):
-        return True
-    if issubclass(cls, (MessageBase, type, date, time, Sentinel)):
-        return True
-    if issubclass(cls, FrozenDict):
-        return any(map(_has_varying_hash, FrozenDict.items(value)))
-    if method in (tuple.__hash__, frozenset.__hash__):
-        return any(map(_has_varying_hash, value))
-    if is_dataclass(cls) and type(method) is FunctionType and is_written_by_dataclass(method.__code__):
-        return _has_varying_hash(tuple([getattr(value, field.name) for field in fields(cls) if field.compare]))
-    return False
+def _reject_envelope_test(envelope: Envelope, caller: FrameType) -> None:
+    """Raise ProtocolError if the code that has asked for an envelope's type takes that for its message's."""
+    code = caller.f_code
+    if find_next_operation(code, caller.f_lasti) in NAMING_OPERATIONS:
+        is_mistake = type(envelope.message).__name__ in list_strings(code) and "message" not in code.co_names
+    else:
+        is_mistake = Envelope.__name__ not in code.co_names
+    if is_mistake:
+        raise ProtocolError(f"the type of an envelope is never that of its message; {ENVELOPE_HINT}")

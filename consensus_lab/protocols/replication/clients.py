@@ -109,3 +109,6 @@ class Client(Node):
     def format_field(name, value):
         """Show `answers` without serial numbers."""
         return [(command, "→", answer) for _, command, answer in value] if name == "answers" else value
+
+
+Client._splits_tuples = True  # This is set here to keep it out of the code that figures show.

@@ -20,6 +20,8 @@ from contextlib import contextmanager
 from itertools import chain, compress, count, takewhile
 from typing import Any, NoReturn
 
+from consensus_lab.model.errors import record_refusal
+
 MAX_ITERATIONS = 100_000  # per execution of a loop, including those of the loops that run inside it
 
 # A clock that all guarded loops share. Each iteration advances it by one, so an inner loop also uses up the limit of
@@ -60,7 +62,9 @@ def _count_iterations() -> Iterator[int]:
 
 
 def _stop_loop() -> NoReturn:
-    raise InfiniteLoopError(f"this loop did not end after {_limit:,} iterations")
+    error = InfiniteLoopError(f"this loop did not end after {_limit:,} iterations")
+    record_refusal(error)
+    raise error
 
 
 # `compress` is written in C, so the loop's own frame still does the iterating, and is blamed for any error.

@@ -40,6 +40,7 @@ class RunTracer:
     def __init__(self, view_model: RunViewModel) -> None:
         self.code: list[CodeRow] = []
         self._run = view_model.run
+        self._classes = view_model.run.last.space.memo.guard.shared.classes
         self._notes = NoteWriter(view_model)
         self._load = lru_cache(maxsize=None)(self._instrument)
         self._traces: dict[int, StepTrace] = {}  # by the ID of a reaction
@@ -53,7 +54,7 @@ class RunTracer:
         """Return a copy of a function from the book's protocols or the user's code, or None for library code."""
         module = str(function.__globals__.get("__name__"))
         is_own = module.startswith("consensus_lab.protocols") or not self._run.system.is_library_module(module)
-        return instrument(function) if is_own else None
+        return instrument(function, self._classes) if is_own else None
 
     def _add_listing(self, listing: Listing) -> dict[int, int]:
         """Add a listing to `code` unless it is there, and return the row of each of its lines."""

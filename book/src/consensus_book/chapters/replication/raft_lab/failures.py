@@ -22,7 +22,8 @@ def stop_at_failure(run: Run, loop_error: ProtocolError | None) -> tuple[Run, St
 
     `loop_error` is the endless loop that ended the simulation after the run's last step, if any.
     """
-    violations = run.check((Assertion(), *FIGURE_3))
+    properties = {prop.name: prop for prop in (Assertion(), *FIGURE_3)}
+    violations = run.check(properties.values())
     if not violations:
         return run, describe_error(loop_error) if loop_error else None
     name = min(violations, key=lambda name: violations[name].step)
@@ -31,7 +32,8 @@ def stop_at_failure(run: Run, loop_error: ProtocolError | None) -> tuple[Run, St
     error = find_error(run) if name == Assertion.name else None
     if error:
         return run, describe_error(error)
-    return run, {"text": f"{humanize_class_name(name)} is violated: {run.explain(violation)}.", "line": None}
+    reason = run.explain(violation, properties[name])
+    return run, {"text": f"{humanize_class_name(name)} is violated: {reason}.", "line": None}
 
 
 def describe_error(error: ProtocolError) -> Stop:

@@ -1,0 +1,111 @@
+"""Apart from its order, a set that a handler builds is the built-in one."""
+
+import pickle
+from collections import defaultdict
+from copy import copy, deepcopy
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from consensus_lab import Node, System, always, simulate
+from consensus_lab.model.values import new_sets
+from consensus_lab.model.values.ordering import Trial
+from tests.model.test_ties import Vote, check, count_with, most_common
+
+KIND = set
+
+
+def is_exactly(value, cls):
+    return type(value) is cls
+
+
+def use_patterns_and_subclasses(votes):
+    class Votes(set):
+        def pop(self):
+            return set.pop(self)
+
+    match {*votes}:
+        case set(items):
+            return Votes(items).pop() in votes and not isinstance(set(items), Votes)
+
+
+def name_the_class(votes):
+    try:
+        set(votes).append(1)
+    except AttributeError as error:
+        return str(error).startswith("'set' object")
+
+
+@pytest.mark.parametrize("is_right", [
+    use_patterns_and_subclasses,
+    name_the_class,
+    lambda votes: isinstance({*votes}, set) and not isinstance(frozenset(votes), set | list),
+    lambda votes: set.union({*votes}, votes) == {*votes} and set[str].__origin__ is KIND,
+    lambda votes: set.pop({1}) == 1 and set.issubset({*votes}, votes),
+    lambda votes: type(set(votes)) is KIND and set(votes).__class__ is KIND,
+    lambda votes: type(frozenset(votes) | set(votes)).__name__ == "frozenset",
+    lambda votes: is_exactly(set(votes), set) and is_exactly({*votes}, set),
+    lambda votes: next(map(type, [set(votes)])) is KIND,
+    lambda votes: {KIND: True}[set] and repr(defaultdict(set)) == "defaultdict(<class 'set'>, {})",
+    lambda votes: copy(set(votes)) == deepcopy(set(votes)) == pickle.loads(pickle.dumps(set(votes))) == {*votes},
+    lambda votes: repr(Vote(set(votes))) == "Vote({'blue', 'red'})" and repr(frozenset("a")) == "frozenset({'a'})",
+    lambda votes: {frozenset(votes): True}[frozenset(votes[::-1])],
+])  # fmt: skip
+def test_set_is_still_itself(is_right):
+    assert simulate(count_with(is_right)).decisions == {0: True, 1: True}
+
+
+def test_operator_still_defers_to_the_set_in_a_field():
+    class Picks(Node):
+        seen: set = {"red", "blue"}
+
+        def start(self):
+            colors = set(self.seen)
+            self.decide(((colors & self.seen).pop(), (self.seen & colors).pop()))
+
+        def receive(self, sender, message):
+            pass
+
+    assert set(simulate(System(Picks, 2)).decisions.values()) == {("blue", "blue")}
+
+
+def test_protocol_does_not_change_what_set_means_to_a_property():
+    assert not simulate(count_with(most_common)).check([always(lambda c: is_exactly({1}, set))])
+
+
+def test_global_named_set_is_left_alone():
+    namespace = {"set": min, "__name__": "__main__"}
+    assert check(count_with(eval("lambda votes: set(votes)", namespace))).status == "holds"
+    assert namespace["set"] is min
+
+
+@given(
+    st.lists(st.tuples(st.sampled_from(["add", "discard", "pop", "iterate"]), st.sampled_from("abcde"))), st.booleans()
+)
+def test_set_has_each_item_once_whatever_is_done_to_it(actions, is_reversed):
+    items, expected = new_sets.adopt(set()), set()
+    with Trial(reverses_sets=is_reversed):
+        for action, item in actions:
+            if action == "iterate":
+                assert sorted(items) == sorted(expected)
+            elif action != "pop":
+                getattr(items, action)(item)
+                getattr(expected, action)(item)
+            elif expected:
+                expected.remove(items.pop())
+    assert items == expected
+
+
+@pytest.mark.parametrize("convert", [int, str])
+def test_emptying_a_set_looks_at_all_of_it_only_once(monkeypatch, convert):
+    items = new_sets.adopt(set())
+    items.update(map(convert, range(100)))
+    calls = []
+    for name in "_sort", "_has_varying_item":
+        function = getattr(new_sets, name)
+        monkeypatch.setattr(new_sets, name, lambda *args, function=function: calls.append(1) or function(*args))
+    while items:
+        items.remove(next(iter(items)))
+        items.pop()
+    assert len(calls) <= 2
