@@ -3,6 +3,7 @@
 import pickle
 from collections import defaultdict
 from copy import copy, deepcopy
+from functools import cached_property, singledispatch
 
 import pytest
 from hypothesis import given
@@ -37,7 +38,35 @@ def name_the_class(votes):
         return str(error).startswith("'set' object")
 
 
+class Tally:
+    def __init__(self, votes):
+        self.votes = votes
+
+    @cached_property
+    def is_set(self):
+        return type(self.votes) is set
+
+
+@singledispatch
+def is_set(votes):
+    return False
+
+
+@is_set.register(set)
+def _(votes):
+    return type(votes) is set
+
+
+def ask_a_module_that_is_imported_late(votes):
+    from tests.model.test_stand_ins import is_exactly
+
+    return is_exactly(set(votes), KIND)
+
+
 @pytest.mark.parametrize("is_right", [
+    lambda votes: Tally(set(votes)).is_set,
+    lambda votes: is_set(set(votes)),
+    ask_a_module_that_is_imported_late,
     use_patterns_and_subclasses,
     name_the_class,
     lambda votes: isinstance({*votes}, set) and not isinstance(frozenset(votes), set | list),

@@ -25,6 +25,7 @@ from consensus_lab.model.introspection.source import (
     find_next_operation,
     list_globals,
     list_identity_tests,
+    list_imported_packages,
     list_keyed_calls,
     list_strings,
     list_uncalled_globals,
@@ -134,6 +135,9 @@ def _choose_names(functions: Collection[FunctionType]) -> set[str]:
     names |= {name for code in codes for name in list_globals(code) if name in CLASSES}
     if not names:
         return names
+    imported = {package for code in codes for package in list_imported_packages(code)}
+    if imported - sys.stdlib_module_names - {"consensus_lab", "consensus_book"}:
+        names -= {"set", "frozenset"}  # The scan can't reach that module, whose real `type` would reveal them.
     if "type" in names or any("__class__" in code.co_names for code in codes):
         # A class that is passed as a value may end up in ``type(x) is kind``. The real `type` would reveal the others.
         passed = {name for code in codes for name in list_uncalled_globals(code) if name in CLASSES}
