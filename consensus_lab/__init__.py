@@ -2,6 +2,7 @@
 
 from importlib import import_module
 
+from consensus_lab.cell_progress import watch_cells
 from consensus_lab.checker.exhaustive.explore import explore
 from consensus_lab.checker.exhaustive.state_graph import StateGraph
 from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
@@ -50,3 +51,4 @@ def _render_widget(obj: object) -> object:
 
 
 set_renderer(_render_widget)
+watch_cells()

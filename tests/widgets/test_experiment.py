@@ -7,10 +7,10 @@ import sys
 import pytest
 
 from consensus_lab import System, simulate
+from consensus_lab.model.precompute import PRECOMPUTE_VARIABLE
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets import Experiment, Figure
 from consensus_lab.widgets.payloads import get_main_scene
-from consensus_lab.widgets.precompute import PRECOMPUTE_VARIABLE
 
 
 def survivors(nodes, crashes=1):

@@ -3,6 +3,8 @@
 from math import inf
 from time import monotonic
 
+from consensus_lab.model.activity import report_activity
+
 
 class OutOfTime(Exception):
     """Raised when a deadline has passed. The search stops and keeps its partial results."""
@@ -15,7 +17,8 @@ class Deadline:
         self.end = inf if seconds is None else monotonic() + seconds
 
     def check(self) -> None:
-        """Raise OutOfTime if the deadline has passed."""
+        """Raise OutOfTime if the deadline has passed. Every long loop calls this, so it also reports activity."""
+        report_activity()
         if self.end != inf and monotonic() >= self.end:
             raise OutOfTime
 

@@ -1,9 +1,10 @@
-"""The `progress` argument of a search: a bar, a function of the caller's, or nothing."""
+"""The `progress` argument of a search: a bar, a function of the caller's, or the usual reports of `activity`."""
 
 from collections.abc import Callable, Generator
 from contextlib import contextmanager
 from typing import Any
 
+from consensus_lab.model.activity import reporting_to, working_on
 from consensus_lab.model.errors import require
 
 Progress = Callable[[int, Any], object]  # receives the count so far, and how many are left or None
@@ -16,8 +17,13 @@ def track_progress(
     """Give the function that a search should call from time to time, if any. A bar shows ``get_count()``."""
     is_valid = isinstance(progress, bool) or callable(progress)
     require(is_valid, "progress must be a bool or a function of (found, remaining)", progress)
+    if progress is False:
+        with working_on(lambda: f"{get_count():,}{f' of {total:,}' if total else ''} {unit}"):
+            yield None
+        return
     if progress is not True:
-        yield progress or None
+        with reporting_to(None):
+            yield progress
         return
 
     from tqdm.auto import tqdm
@@ -25,7 +31,7 @@ def track_progress(
     class Bar(tqdm):
         monitor_interval = 0  # The monitor is a thread, which JupyterLite can't start.
 
-    with Bar(total=total, initial=get_count(), unit=f" {unit}", miniters=1) as bar:
+    with reporting_to(None), Bar(total=total, initial=get_count(), unit=f" {unit}", miniters=1) as bar:
         try:
             yield lambda count, _: bar.update(count - bar.n)
         finally:

@@ -17,7 +17,9 @@ import { isEdited, isStored } from "./drafts.ts";
 import { ExerciseEditor } from "./exercise.tsx";
 import type { ExercisePayload } from "./payload.ts";
 
-const EDITED_NOTE = "Your changes are saved in the editor. The chapter shows the original code.";
+const EDITED_NOTE =
+  "Your changes are saved in the editor. The chapter shows the original code, and its figures and " +
+  "experiments are recorded from that. In a notebook, they follow your edits.";
 const UNSAVED_NOTE =
   "This browser can't save your changes. Download them from the editor before you leave the page.";
 

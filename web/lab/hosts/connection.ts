@@ -19,7 +19,7 @@ export interface Outage {
 }
 
 export const KERNEL_LOST =
-  "The kernel has restarted or stopped. Run the cells above this one, and then this cell again.";
+  "The kernel has restarted or stopped. In the Kernel menu, choose Restart Kernel and Run All Cells.";
 const RECONNECTING =
   "The connection to the server is lost. Jupyter is trying to reconnect. " +
   "To keep the code in an editor, press its Download button.";

@@ -1,4 +1,4 @@
-"""Tell a widget whether its output is meant for a page that has no kernel."""
+"""Tell whether a notebook's outputs are meant for a page that has no kernel."""
 
 import os
 
