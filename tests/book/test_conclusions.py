@@ -46,8 +46,8 @@ def load_experiment(page, name, first_seed, **overrides):
 @pytest.mark.parametrize(("first_seed", "distribution"), [(1000, exponential), (2000, large_jitter)])
 def test_longer_timeout_makes_tie_break_disagree_less_often(first_seed, distribution):
     try_timeout = load_experiment("02_voting", "try_timeout", first_seed, delay=distribution(1))
-    assert try_timeout(timeout=0.5)["Runs that disagree"] >= 10
-    assert try_timeout(timeout=8)["Runs that disagree"] <= 1
+    assert try_timeout(timeout=0.5)["Runs that disagree (%)"] >= 10
+    assert try_timeout(timeout=8)["Runs that disagree (%)"] <= 1
 
 
 def test_slower_network_cancels_out_longer_timeout():

@@ -87,7 +87,7 @@ def figure_7(protocol: type[Raft] = Section5, repaired: bool = False) -> Run:
     return script.run
 
 
-def figure_8(protocol: type[Raft] = bugs.OneByOne, end: str = "d") -> Run:
+def figure_8(protocol: type[Raft] = bugs.OneByOne, end: str = "d", *, strict: bool = True) -> Run:
     """Reproduce Figure 8: an entry is overwritten even though a majority has stored it.
 
     In (a) S1 leads term 2 and replicates an entry to S2. In (b) it has crashed and S5 leads term 3. In (c) S1 leads
@@ -100,6 +100,8 @@ def figure_8(protocol: type[Raft] = bugs.OneByOne, end: str = "d") -> Run:
         A Raft variant that sends one entry per message.
     end : {"a", "b", "c", "d", "e"}
         The panel at which the run ends.
+    strict : bool
+        Whether a step that isn't possible is an error; see `Script`.
 
     Returns
     -------
@@ -107,7 +109,7 @@ def figure_8(protocol: type[Raft] = bugs.OneByOne, end: str = "d") -> Run:
         A run of five servers, S1 to S5.
     """
     s1, s2, s3, s4, s5 = range(5)
-    script = RaftScript(protocol, ("S1", "S2", "S3", "S4", "S5"))
+    script = RaftScript(protocol, ("S1", "S2", "S3", "S4", "S5"), strict=strict)
     # Before the figure begins, every server commits x at index 1.
     script.elect(s2, s1, s3)  # term 1
     script.propose(s2, "x")

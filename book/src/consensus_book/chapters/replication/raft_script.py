@@ -13,15 +13,17 @@ from consensus_lab.protocols.raft import AppendEntries, AppendEntriesReply, Requ
 
 
 class RaftScript(Script):
-    """A strict script for Raft servers, on a lossy network with unlimited faults. `options` are passed to `System`."""
+    """A script for Raft servers, on a lossy network with unlimited faults. `options` are passed to `System`."""
 
-    def __init__(self, protocol: type[Node] | Sequence[type[Node]], names: Sequence[str], **options: Any) -> None:
-        super().__init__(System(protocol, len(names), names=names, **FAULTS, **options))
+    def __init__(
+        self, protocol: type[Node] | Sequence[type[Node]], names: Sequence[str], *, strict: bool = True, **options: Any
+    ) -> None:
+        super().__init__(System(protocol, len(names), names=names, **FAULTS, **options), strict=strict)
 
     def elect(self, node: int, *voters: int) -> None:
         """Make `node` campaign in a new highest term, and exchange vote messages with `voters`."""
         highest = max(self.last[i].current_term for i in self.system.servers)
-        while self.last[node].current_term <= highest:
+        for _ in range(self.last[node].current_term, highest + 1):
             self.fire(node, "election")
         self.exchange(node, voters, RequestVote)
 
