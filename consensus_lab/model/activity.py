@@ -4,7 +4,7 @@ A loop that may run for long names its work with `working_on`, and calls `report
 unless there is a listener, as there is while a notebook runs a cell. The listener gets a line of text once a second.
 """
 
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Iterable, Iterator
 from contextlib import contextmanager
 from math import inf
 from threading import local
@@ -13,6 +13,7 @@ from time import monotonic
 from consensus_lab.model.values.ordering import get_trial
 
 INTERVAL = 1.0  # seconds before the first report, and between the others
+ITEMS_PER_REPORT = 100
 
 
 class _Activity(local):
@@ -57,7 +58,15 @@ def count_simulation() -> None:
     report_activity()
 
 
-def report_activity() -> None:
+def count_through[T](items: Iterable[T], total: int, unit: str) -> Iterator[T]:
+    """Yield the `total` items, and report now and then how many of them are done."""
+    for count, item in enumerate(items, 1):
+        yield item
+        if count % ITEMS_PER_REPORT == 0:
+            report_activity(f"{count:,} of {total:,} {unit}")
+
+
+def report_activity(detail: str = "") -> None:
     """Tell the listener what is going on, if a report is due. Inside a protocol's own code, it has to wait."""
     listener = _activity.listener
     if listener is None or monotonic() < _activity.due or get_trial():
@@ -65,6 +74,8 @@ def report_activity() -> None:
     now = monotonic()
     _activity.due = now + INTERVAL
     parts = [describe() for describe in _activity.jobs]
+    if detail:
+        parts.append(detail)
     if _activity.simulations > 1:
         parts.append(f"{_activity.simulations:,} runs simulated")
     listener(", ".join([f"Working for {now - _activity.started:.0f} s", *parts]) + "…")

@@ -15,6 +15,10 @@ CUT = f"""() => {{
     kernel._ws.close();
     window.mend = () => {{ kernel._createSocket = open; open() }};
 }}"""
+COUNT_TYPING = f"""() => {{
+    window.reports = 0;
+    {KERNEL}.anyMessage.connect((_, {{ msg }}) => {{ if (msg.content.data?.content?.typing) reports++ }});
+}}"""
 
 
 def test_check_survives_an_outage_and_ends_if_jupyter_gives_up(lab, new_page):
@@ -42,3 +46,31 @@ def test_check_survives_an_outage_and_ends_if_jupyter_gives_up(lab, new_page):
         editor.get_by_role("button", name="Check").click()
     enter_code(editor, "# mine")
     assert download_code(editor) == "# mine"
+
+
+def test_typing_reaches_the_kernel_once_a_minute_and_a_lost_kernel_comes_back(lab, new_page):
+    page = new_page(height=1300, logs=())
+    open_chapter(page, lab("stage.ipynb"))
+    create_notebook(page, "from consensus_book.widgets import Exercise\nExercise('off_by_one')")
+    run(page, ".cl-exercise .cm-editor")
+    editor = page.locator(".cl-exercise")
+    page.evaluate(COUNT_TYPING)
+    editor.locator(".cm-content").click()
+    page.keyboard.press("Control+Home")
+    page.keyboard.type("# mine\n")
+    page.wait_for_function("reports === 1")
+    page.evaluate("() => { const now = Date.now; Date.now = () => now() + 60_000 }")
+    editor.locator(".cm-content").dispatch_event("keydown", {"key": "Shift"})  # not the reader's
+    assert page.evaluate("reports") == 1
+    page.keyboard.type("# too\n")
+    page.wait_for_function("reports === 2")
+
+    page.evaluate(f"{NOTEBOOK}.sessionContext.shutdown()")
+    editor.get_by_role("button", name="Check").click()
+    expect(editor.locator(".cl-tools")).to_contain_text("In the Kernel menu, choose Restart Kernel and Run All Cells.")
+    page.get_by_role("menuitem", name="Kernel", exact=True).click()
+    page.locator(".lm-Menu").get_by_text("Restart Kernel and Run All Cells").click()
+    expect(editor.locator(".cl-tools")).not_to_contain_text("In the Kernel menu")
+    expect(editor.locator(".cm-content")).to_contain_text("# too")
+    editor.get_by_role("button", name="Check").click()
+    expect(editor.locator(".cl-result h4")).to_contain_text("is violated")

@@ -6,6 +6,7 @@ from typing import Union
 import pytest
 
 from consensus_lab import Crash, Drop, Message, Node, Propose, ProtocolError, Run, Script, System, simulate
+from consensus_lab.protocols import MajorityVote
 
 A, B, C = range(3)
 
@@ -183,3 +184,11 @@ def test_groups_channels_and_kinds_can_be_written_in_other_ways():
 def test_kind_of_message_can_be_any_union(kind):
     run = Script(System(Echo, 2, {A: 1})).propose(A, 1).deliver(A, B, kind).run
     assert run.events[-1].envelope.message == Ping(1)
+
+
+def test_lenient_script_names_the_first_step_that_it_skips():
+    start = Script(System(MajorityVote, 3), strict=False).propose(A, "red").run
+    missed = Script(start, strict=False).deliver(B, C, Ping).crash(A).deliver(A, B).run
+    assert missed.missed_step == (2, "B → C Ping") and len(missed) == 2
+    assert Script(start, strict=False).crash(A).run.missed_step == (2, Crash(A)) and start.missed_step is None
+    assert simulate(missed.system, after=missed).missed_step == Script(missed).run.missed_step == missed.missed_step

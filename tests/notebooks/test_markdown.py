@@ -90,6 +90,7 @@ def test_notebook_says_what_to_run_and_shows_its_imports(path):
     assert cells[1:] and cells[1].source.startswith(START) and cells[1].metadata == {"tags": ["remove-cell"]}, (
         f"the second cell of {path.name} must start with {START!r}; add that, with only the tag remove-cell"
     )
+    assert "pip install" in cells[1].source, f"the second cell of {path.name} must say what a download needs installed"
 
 
 @pytest.mark.parametrize(

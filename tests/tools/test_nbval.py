@@ -97,3 +97,28 @@ def test_nbval_accepts_other_bytes_but_not_a_figure_that_has_lost_its_narration(
     nbformat.write(notebook, path)
     result = run_nbval(path)
     assert "1 failed" in result.stdout and "Cell outputs differ" in result.stdout
+
+
+DISPLAYS = """
+from IPython.display import clear_output, display
+for count in range(3):
+    clear_output(wait={wait})
+    print(count, flush=True)
+display("first", display_id=True).update("{last}")
+clear_output(wait=True)
+"""
+PLOT = "import matplotlib.pyplot as plt\nplt.plot([1, 2])\nplt.title(title);"
+
+
+@pytest.mark.ci
+def test_nbval_follows_cleared_outputs_and_fails_a_stale_plot(tmp_path):
+    path = tmp_path / "stored.ipynb"
+    sources = [DISPLAYS.format(wait=wait, last="second") for wait in (True, False, True)]
+    sources += ["title = 'Old'", PLOT, "title = 'Same'", PLOT, PLOT]
+    nbformat.write(new_notebook(cells=[new_code_cell(source) for source in sources]), path)
+    store(path)
+    notebook = nbformat.read(path, as_version=4)
+    for index, old, new in (2, "second", "third"), (3, "Old", "New"), (7, "[1, 2]", "[2, 1]"):
+        notebook.cells[index].source = notebook.cells[index].source.replace(old, new)
+    nbformat.write(notebook, path)
+    assert re.findall(r"FAILED \S+::Cell (\d)", run_nbval(path).stdout) == ["2", "4", "7"]

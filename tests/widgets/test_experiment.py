@@ -206,3 +206,12 @@ def test_other_values_are_taken_as_they_are(values):
 def test_measurement_with_a_sliders_label_is_refused():
     with pytest.raises(ValueError, match="can't have a slider's label, got 'Nodes'"):
         Experiment(lambda nodes: {"Nodes": nodes + 1}, nodes=[3, 5])
+
+
+def test_renamed_measurement_is_shown_as_a_table_but_cannot_be_published(monkeypatch):
+    experiment = Experiment(lambda nodes: {"Up": nodes - 1}, plot, nodes=[4, 5])
+    html = experiment.children[-1].value
+    assert ">Up<" in html and "needs a measurement called &#x27;&lt;Alive&gt;&#x27;" in html
+    monkeypatch.setenv(PRECOMPUTE_VARIABLE, "1")
+    with pytest.raises(KeyError, match="<Alive>"):
+        experiment._repr_mimebundle_()

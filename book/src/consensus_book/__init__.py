@@ -15,6 +15,7 @@ A module imports only from those below it in this list:
 - `processes`: helpers for running Raft on real processes.
 - `protocols`: the correct protocols of the pages that go beyond the five chapters.
 - `claims`: says whether a notebook's hidden cells should check the page's claims.
+- `plot_text` and `static_widgets`: extensions of the kernel that stores the book's outputs.
 - `sources`: runs code that has no file.
 
 The stable API is `widgets`, `exercises`, `processes` and `protocols`. The book's own notebooks also import from

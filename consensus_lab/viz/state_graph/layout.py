@@ -17,6 +17,7 @@ from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from consensus_lab.checker.exhaustive.state_graph import StateGraph
+from consensus_lab.model.activity import count_through
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event, describe
@@ -113,7 +114,8 @@ class GraphMap:
     def _build_vertices(self) -> list[Vertex]:
         vertices: list[Vertex] = []
         eventual = [prop for prop in self.graph.properties if prop.eventual]
-        for number, (parent, event, configuration, steps) in enumerate(self.graph.spanning_tree()):
+        tree = count_through(self.graph.spanning_tree(), len(self.graph), "configurations drawn")
+        for number, (parent, event, configuration, steps) in enumerate(tree):
             valency = self._find_valency(configuration)
             decisions = (value for node in self.system.nodes for value in configuration.decided_values(node))
             is_terminal = steps == {}  # If the search didn't expand it, `steps` is None.
