@@ -61,7 +61,8 @@ def list_captions(figure):
 
 def assert_has_only_automatic_captions(figure):
     printed = {row[0] for entry in json.loads(NARRATION_FILE.read_bytes()).values() for row in entry["moments"]}
-    assert figure.payload["about"] == RUN_CHANGED and RUN_CHANGED.replace("'", "&#x27;") in figure.fallback_html
+    notice, *_ = figure.payload["about"].partition(" The script stops fitting at step ")
+    assert notice == RUN_CHANGED and RUN_CHANGED.replace("'", "&#x27;") in figure.fallback_html
     [scene, *_] = figure.payload["entries"][0]["seeds"][0]
     assert printed.isdisjoint(list_captions(figure)) and figure.steps[-1] == len(scene["steps"])
     assert [len(branches) for branches in figure.payload["moments"]] in ([1], [1, 1])
@@ -97,7 +98,10 @@ def test_figures_keep_their_captions_when_they_are_run_again(page):
     for cell in cells:
         if "Experiment(" not in cell.source:
             run_figure_cell(cell, namespace)
-    assert [cell.id for cell in figures if run_figure_cell(cell, namespace).payload["about"]] == []
+    for cell in figures:
+        figure = run_figure_cell(cell, namespace)
+        assert not figure.payload["about"], cell.id
+        assert figure._first_run.missed_step is None, f"{cell.id} would blame a reader's edit for a step that it skips"
 
 
 @pytest.mark.ci
