@@ -21,6 +21,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import redirect_stdout
 from functools import wraps
 from pathlib import Path
+from unittest.mock import patch
 
 import consensus_lab
 from consensus_book.catalog import CATALOG, LISTINGS
@@ -90,6 +91,7 @@ def describe_widgets(cell):
                 yield f"{widget} | {runs[0]['system']['protocol']} | {size} | {digest}"
 
 
+@patch("consensus_book.claims.CHECK_CLAIMS", True)
 def run_page(page, lines):
     namespace = {"__name__": "__main__", "display": lambda *objects: None}
     for cell in read_cells(page):
