@@ -7,7 +7,7 @@ import pytest
 
 from consensus_book.catalog import LISTINGS
 from consensus_lab.model.precompute import PRECOMPUTE_VARIABLE
-from tests.book.test_edited_notebooks import draw, find_cell, list_code_cells
+from tests.book.edits import draw, find_cell, list_code_cells
 from tests.book.variables import PAGES, find_dependencies, read_cells
 from tools.cells import run_cell
 from tools.notebooks import run

@@ -12,13 +12,9 @@ from hypothesis import strategies as st
 from consensus_lab import Node, System, always, simulate
 from consensus_lab.model.values import new_sets
 from consensus_lab.model.values.ordering import Trial
-from tests.model.test_ties import Vote, check, count_with, most_common
+from tests.model.plurality import Vote, check, count_with, is_exactly, most_common
 
 KIND = set
-
-
-def is_exactly(value, cls):
-    return type(value) is cls
 
 
 def use_patterns_and_subclasses(votes):
@@ -58,9 +54,9 @@ def _(votes):
 
 
 def ask_a_module_that_is_imported_late(votes):
-    from tests.model.test_stand_ins import is_exactly
+    from tests.model.plurality import is_exactly as imported_late
 
-    return is_exactly(set(votes), KIND)
+    return imported_late(set(votes), KIND)
 
 
 @pytest.mark.parametrize("is_right", [

@@ -40,7 +40,7 @@ class RunTracer:
     def __init__(self, view_model: RunViewModel) -> None:
         self.code: list[CodeRow] = []
         self._run = view_model.run
-        self._classes = view_model.run.last.space.memo.guard.shared.classes
+        self._classes = view_model.run.list_used_classes()
         self._notes = NoteWriter(view_model)
         self._load = lru_cache(maxsize=None)(self._instrument)
         self._traces: dict[int, StepTrace] = {}  # by the ID of a reaction
