@@ -28,16 +28,17 @@ from consensus_lab.model.rich_display import set_renderer
 from consensus_lab.model.run import Run
 from consensus_lab.model.script import Script
 from consensus_lab.model.system import System
+from consensus_lab.model.values.node_ids import NodeId
 from consensus_lab.simulation import Cut, Partition, Simulation, constant, exponential, simulate, uniform
 
 __version__ = "0.1.0"
 
 __all__ = [
     "Agreement", "Assertion", "Configuration", "Crash", "Cut", "Deliver", "Drop", "Duplicate", "Envelope", "FuzzResult",
-    "HandlerError", "Message", "Node", "Partition", "Property", "Propose", "ProtocolError", "RecordingNode", "Report",
-    "Restart", "Result", "Run", "Script", "Simulation", "Sometimes", "StateGraph", "System", "Termination", "Timeout",
-    "Validity", "Violation", "always", "at_most_one", "constant", "every_step", "explore", "exponential", "fuzz",
-    "leads_to", "never", "simulate", "sometimes", "uniform", "verdict",
+    "HandlerError", "Message", "Node", "NodeId", "Partition", "Property", "Propose", "ProtocolError", "RecordingNode",
+    "Report", "Restart", "Result", "Run", "Script", "Simulation", "Sometimes", "StateGraph", "System", "Termination",
+    "Timeout", "Validity", "Violation", "always", "at_most_one", "constant", "every_step", "explore", "exponential",
+    "fuzz", "leads_to", "never", "simulate", "sometimes", "uniform", "verdict",
 ]  # fmt: skip
 
 

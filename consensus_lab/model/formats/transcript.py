@@ -5,7 +5,7 @@
        1     0.50  A proposes red: vote = red; votes[A] = red
 
 `Run.transcript` and `Run.effects` call this. To keep a line short, a change is narrowed to the part of the field that
-differs, which is named by a *path* such as ``log[2].term``. `node_fields` decides which numbers print as node names.
+differs, which is named by a *path* such as ``log[2].term``. `Notation` writes the values.
 """
 
 # This module inspects arbitrary values, whose types are unknown.
@@ -15,13 +15,15 @@ from collections import deque
 from collections.abc import Iterator, Sequence
 
 from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event, describe, get_choices
-from consensus_lab.model.formats.node_fields import find_node_fields, list_field_changes
 from consensus_lab.model.introspection.new_types import DICTS
+from consensus_lab.model.notation import Notation
 from consensus_lab.model.values import Value
+from consensus_lab.model.values.node_ids import Hint, read_hints
 from consensus_lab.model.values.ordering import sort_canonically
 from consensus_lab.model.values.snapshots import strict_equal
-from consensus_lab.model.values.text import MANY_NODES, get_fields, show, show_field, show_node
+from consensus_lab.model.values.text import NO_HINT, Phrase, get_fields, show
 
 OUTPUT_PREFIX = " " * 15 + "| "  # aligns printed text with the events
 MAX_WHOLE_TUPLE = 40  # characters; a shorter tuple, such as a ballot, reads best as one value
@@ -34,8 +36,8 @@ class Transcript:
         self._events = events
         self._configurations = configurations
         self._system = configurations[0].system
-        found = find_node_fields(events, configurations)
-        self._node_fields = MANY_NODES | {name for name, is_certain in found.items() if is_certain}
+        self._notation = Notation(self._system.names, self._system.classes)
+        self._show = self._notation.format
 
     def list_lines(self, times: Sequence[float], outputs: Sequence[str], is_stuck: bool) -> list[str]:
         """Return the title, each event with what it printed, and the final state if the run `is_stuck`."""
@@ -54,8 +56,8 @@ class Transcript:
         before, after = self._configurations[step - 1 : step + 1]
         decisions = after.decided_values(node)[len(before.decided_values(node)) :]
         effects = [f"decides {show(value)}" for value in decisions]
-        for name, old, new in list_field_changes(before, after, node):
-            effects += self._list_changes(name, old, new)
+        for name in after.list_changed_fields(before, node):
+            effects += self._list_field_changes(node, name, before, after)
         if node in after.crashed:  # a crash removes the fields that only `start` creates
             kept = after.fields(node)
             effects += [f"del {name}" for name in before.fields(node) if name not in kept]
@@ -64,7 +66,7 @@ class Transcript:
     def _describe_step(self, step: int) -> str:
         """Describe an event, with its choices and its effects."""
         event = self._events[step - 1]
-        text = describe(event, self._system.names)
+        text = describe(event, self._system.names, self._system.classes)
         if choices := get_choices(event):
             text += f" {show(list(choices))}"
         if effects := self.list_effects(step):
@@ -79,75 +81,93 @@ class Transcript:
         parts += [f"decided {show(value)}" for value in last.decided_values(node)]
         for name, value in last.fields(node).items():
             if is_up or name in durable:
-                parts.append(f"{name} = {self._show(name, value)}")
+                parts.append(
+                    f"{name} = {self._show(*self._notation.substitute(name, value, self._get_hint(node, name)))}"
+                )
         parts += [f"timer {show(name)} is set" for name in last.timers(node)]
         return f"  {self._system.names[node]}: {'; '.join(parts) or 'running'}"
 
-    def _show(self, path: str, value: Value) -> str:
-        _, _, name = path.rpartition(".")
-        return show_field(name, value, self._system.names, has_nodes=path in self._node_fields)
+    def _get_hint(self, node: int, name: str) -> Hint | None:
+        return read_hints(self._system.classes[node]).get(name)
 
-    def _list_changes(self, path: str, old: Value, new: Value) -> list[str]:
+    def _list_field_changes(self, node: int, name: str, before: Configuration, after: Configuration) -> list[str]:
+        """Describe how a field changed as ``format_field`` shows it, or as it is if that hides the change."""
+        hint = self._get_hint(node, name)
+        read = Configuration.field if self._notation.hooks else Configuration.read_field  # A hook may change it.
+        old = read(before, node, name) if before.has_fields(node, name) else None
+        new = read(after, node, name)
+        old_shown, _ = self._notation.substitute(name, old, hint)
+        new_shown, shown_hint = self._notation.substitute(name, new, hint)
+        try:
+            return self._list_changes(name, old_shown, new_shown, shown_hint) or self._list_changes(
+                name, old, new, hint
+            )
+        except ProtocolError:  # A hook can return something that no field could hold.
+            return [f"{name} = {self._show(new_shown)}"]
+
+    def _list_changes(self, path: str, old: Value, new: Value, hint: Hint | None) -> list[str]:
         """Describe how the value at `path` changed: part by part, unless that takes longer than its new value."""
         if strict_equal(old, new):
             return []
-        parts = list(self._iter_changed_parts(path, old, new)) if type(old) is type(new) else []
+        has_parts = type(old) is type(new) and type(new) is not Phrase
+        parts = list(self._iter_changed_parts(path, old, new, hint or NO_HINT)) if has_parts else []
         # A single changed part is always shown by itself, however long it is.
         if len(parts) == 1:
             return parts
-        whole = f"{path} = {self._show(path, new)}"
+        whole = f"{path} = {self._show(new, hint)}"
         if parts and len("".join(parts)) < len(whole):
             return parts
         return [whole]
 
-    def _iter_changed_parts(self, path: str, old: Value, new: Value) -> Iterator[str]:
+    def _iter_changed_parts(self, path: str, old: Value, new: Value, hint: Hint) -> Iterator[str]:
         """Yield a statement per part that differs between two values of one class, or nothing if `new` is empty."""
         before = get_fields(old)
         after = get_fields(new)
         if before and after and before.keys() == after.keys():
+            hints = read_hints(new.__class__)
             for name in after:
-                yield from self._list_changes(f"{path}.{name}", before[name], after[name])
+                yield from self._list_changes(f"{path}.{name}", before[name], after[name], hints.get(name))
         elif isinstance(new, DICTS) and new:
-            yield from self._iter_changed_keys(path, old, new)
+            yield from self._iter_changed_keys(path, old, new, hint)
         elif isinstance(new, (set, frozenset)) and new:
             for operator, items in ("-=", old - new), ("|=", new - old):
                 if items:
-                    yield f"{path} {operator} {self._show(path, items)}"
+                    yield f"{path} {operator} {self._show(items, hint)}"
         elif isinstance(new, (list, tuple)) and new:
-            yield from self._iter_changed_items(path, old, new)
+            yield from self._iter_changed_items(path, old, new, hint)
         elif isinstance(new, deque) and new:
-            yield from self._iter_changed_items(path, list(old), list(new))
+            yield from self._iter_changed_items(path, list(old), list(new), hint)
 
-    def _iter_changed_keys(self, path: str, old: Value, new: Value) -> Iterator[str]:
+    def _iter_changed_keys(self, path: str, old: Value, new: Value, hint: Hint) -> Iterator[str]:
         """Yield the statements that turn one dict into another."""
-        names = self._system.names if path in self._node_fields else ()  # without names, a key prints as a number
         for key in sort_canonically({*old.keys(), *new.keys()}):
-            item = f"{path}[{show_node(key, names)}]"
+            item = f"{path}[{self._show(key, hint.items)}]"
             if key not in new:
                 yield f"del {item}"
             elif key not in old:
-                yield f"{item} = {show(new[key])}"
+                yield f"{item} = {self._show(new[key], hint.values)}"
             else:
-                yield from self._list_changes(item, old[key], new[key])
+                yield from self._list_changes(item, old[key], new[key], hint.values)
 
-    def _iter_changed_items(self, path: str, old: Value, new: Value) -> Iterator[str]:
+    def _iter_changed_items(self, path: str, old: Value, new: Value, hint: Hint) -> Iterator[str]:
         """Yield the statements that turn one list or tuple into another, or nothing if it reads better whole."""
         # `start` is the first index at which they differ. The comment on each branch shows the statement that it
         # yields. If nothing is yielded, `_list_changes` prints the whole new value.
         start = _count_common_prefix(old, new)
         removed = len(old) - len(new)
         is_extended = start == len(old) < len(new)
+        rest = hint._replace(parts=hint.parts[start:])
         if is_extended and (old or isinstance(new, list)):  # log += [c]
-            yield f"{path} += {show(new[start:])}"
+            yield f"{path} += {self._show(new[start:], rest)}"
         elif isinstance(new, tuple) and len(show(new)) <= MAX_WHOLE_TUPLE:
             return
         elif removed == 0:  # log[1] = c
             for i in range(start, len(new)):
-                yield from self._list_changes(f"{path}[{i}]", old[i], new[i])
+                yield from self._list_changes(f"{path}[{i}]", old[i], new[i], hint.get_item(i))
         elif removed > 0 and all(map(strict_equal, old[start + removed :], new[start:])):  # del log[1:3]
             yield f"del {path}[{start}:{start + removed}]" if removed > 1 else f"del {path}[{start}]"
         elif start:  # log[1:] = [c, d]
-            yield f"{path}[{start}:] = {show(new[start:])}"
+            yield f"{path}[{start}:] = {self._show(new[start:], rest)}"
 
 
 def _indent_output(output: str) -> list[str]:

@@ -7,7 +7,8 @@ and servers apply each number once (`state_machines.ExactlyOnce`).
 
 from dataclasses import is_dataclass
 
-from consensus_lab import Message, Node, ProtocolError
+from consensus_lab import Message, Node, NodeId, ProtocolError
+from consensus_lab.model.values.text import Phrase
 
 
 class Request(Message):
@@ -53,7 +54,7 @@ class Client(Node):
 
     queue: tuple = ()  # the commands without an answer; the first is outstanding
     answers: tuple = ()  # (serial, command, answer) for each completed command, in order
-    server: int | None = None  # the server to contact: the last to reply, initially chosen by client ID
+    server: NodeId | None = None  # the server to contact: the last to reply, initially chosen by client ID
 
     client = True
     decides = False
@@ -108,7 +109,7 @@ class Client(Node):
     @staticmethod
     def format_field(name, value):
         """Show `answers` without serial numbers."""
-        return [(command, "→", answer) for _, command, answer in value] if name == "answers" else value
+        return [Phrase((command, "→", answer)) for _, command, answer in value] if name == "answers" else value
 
 
 Client._splits_tuples = True  # This is set here to keep it out of the code that figures show.

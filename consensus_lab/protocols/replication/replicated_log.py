@@ -11,7 +11,7 @@ Each command costs two round trips, and servers can compete for every slot. A se
 stays behind until it has a command of its own. `multi_paxos` avoids all three problems.
 """
 
-from consensus_lab import Message
+from consensus_lab import Message, NodeId
 from consensus_lab.model.values.snapshots import copy_value
 from consensus_lab.protocols.paxos.synod import NO_BALLOT
 from consensus_lab.protocols.replication.clients import Request
@@ -23,7 +23,7 @@ class Prepare(Message):
     """Phase 1a of the synod in a slot."""
 
     slot: int
-    ballot: tuple[int, int]
+    ballot: tuple[int, NodeId]
 
     caption = "slot {slot}: will you take part in ballot {ballot}?"
     label = "slot {slot} {ballot}"
@@ -33,7 +33,7 @@ class Promise(Message):
     """Phase 1b; `accepted` is the sender's last vote in that slot, a pair of ballot and entry."""
 
     slot: int
-    ballot: tuple[int, int]
+    ballot: tuple[int, NodeId]
     accepted: tuple | None
 
     caption = "slot {slot}: I promise to ignore all ballots before {ballot}; my last vote: {accepted}"
@@ -44,7 +44,7 @@ class Accept(Message):
     """Phase 2a: a proposer asks the acceptors to vote for an entry in one slot."""
 
     slot: int
-    ballot: tuple[int, int]
+    ballot: tuple[int, NodeId]
     entry: Entry
 
     caption = "slot {slot}: in ballot {ballot}, accept {entry}!"
@@ -55,7 +55,7 @@ class Accepted(Message):
     """Phase 2b: an acceptor reports that it voted in this ballot."""
 
     slot: int
-    ballot: tuple[int, int]
+    ballot: tuple[int, NodeId]
 
     caption = "slot {slot}: I accept it in ballot {ballot}"
     label = "slot {slot} {ballot}"
@@ -83,10 +83,10 @@ class ReplicatedLog(Replica):
     ballots: dict = {}  # slot -> the promised ballot: earlier ballots are ignored
     accepted: dict = {}  # slot -> its last vote: (ballot, entry)
     # proposer
-    ballot: tuple[int, int] | None = None  # the ballot it is running
-    promises: dict = {}  # acceptor -> its last vote
+    ballot: tuple[int, NodeId] | None = None  # the ballot it is running
+    promises: dict[NodeId, tuple | None] = {}  # acceptor -> its last vote
     proposal: Entry | None = None  # the entry proposed in phase 2
-    votes: set = set()  # the acceptors that have accepted it
+    votes: set[NodeId] = set()  # the acceptors that have accepted it
 
     durable = (*Replica.durable, "ballots", "accepted")
     card_fields = ("log", "state")

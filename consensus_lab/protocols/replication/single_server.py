@@ -5,7 +5,7 @@ The state exists only on the coordinator's disk, so the service is unavailable w
 
 from consensus_lab import Message, Node
 from consensus_lab.protocols.replication.clients import Answer, Request
-from consensus_lab.protocols.state_machines import Entry, ExactlyOnce, KeyValue, get_session
+from consensus_lab.protocols.state_machines import Entry, ExactlyOnce, KeyValue, format_state, get_session
 from consensus_lab.protocols.voting.coordinator import bully
 
 
@@ -41,4 +41,4 @@ class CoordinatedMachine(Node):
     @staticmethod
     def format_field(name, value):
         """Show `state` without the client sessions."""
-        return value[0] if name == "state" and type(value) is tuple else value
+        return format_state(value[0]) if name == "state" and type(value) is tuple else value

@@ -4,7 +4,7 @@ It is safe because each node votes once, so two values cannot both have a majori
 an even number of nodes even without faults, and with an odd number if one crashes.
 """
 
-from consensus_lab import Message, Node
+from consensus_lab import Message, Node, NodeId
 
 
 class VoteFor(Message):
@@ -33,7 +33,7 @@ class MajorityVote(Node):
     """
 
     vote: object = None
-    votes: dict = {}  # node -> value
+    votes: dict[NodeId, object] = {}  # node -> value
 
     def propose(self, value):
         self.broadcast(VoteFor(value))

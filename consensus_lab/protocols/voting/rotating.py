@@ -18,6 +18,7 @@ The original's negative acknowledgment (nack) is left out, because a coordinator
 """
 
 from consensus_lab import Message, Node
+from consensus_lab.model.values.node_ids import NodeName
 
 
 class InRound(Message):
@@ -141,5 +142,5 @@ class RotatingCoordinator(Node):
     def format_field(name, value):
         """Show `received` as each sender's estimate, or as "adopted"."""
         if name == "received":
-            return {i: "adopted" if (i, Adopted(m.round)) in value else m.value for i, m in value}
+            return {NodeName(i): "adopted" if (i, Adopted(m.round)) in value else m.value for i, m in value}
         return value

@@ -21,7 +21,8 @@ from consensus_lab.model.values.ordering import sort_canonically
 from consensus_lab.model.values.snapshots import freeze, thaw
 from consensus_lab.protocols.quorums import has_quorum
 from consensus_lab.viz.scene.logs import has_log
-from consensus_lab.viz.scene.printing.chips import NONE, to_box, to_text
+from consensus_lab.viz.scene.printing.ballots import is_int_pair
+from consensus_lab.viz.scene.printing.chips import to_box, to_text
 from consensus_lab.viz.scene.types import Chip, Chips, HistoryChange, HistoryTable
 from consensus_lab.viz.scene.view_model import RunViewModel
 
@@ -86,7 +87,7 @@ class BallotTable:
         first_steps: dict[Value, int] = {}
         for step, ballot in uses:
             # Skip the values that stand for "no ballot yet", such as None, 0 and a pair with round 0.
-            if ballot and self._view_model.print_field("ballot", ballot) != NONE:
+            if ballot and not (is_int_pair(ballot) and ballot < (1,)):
                 key = freeze(ballot)
                 first_steps[key] = min(step, first_steps.get(key, step))
         return first_steps

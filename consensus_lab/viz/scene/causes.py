@@ -7,11 +7,12 @@ that isn't among the *causes* may still matter. This module reads only the finis
 """
 
 from consensus_lab.viz.scene.types import Scene
+from consensus_lab.viz.scene.verdicts import list_told_verdicts
 
 
 def find_violating_step(scene: Scene) -> int:
     """Return the first step that violates a safety property, or 0 if none does."""
-    steps = [verdict["violated"] for verdict in scene["properties"] if not verdict.get("eventual")]
+    steps = [verdict["violated"] for verdict in list_told_verdicts(scene) if not verdict.get("eventual")]
     return min(filter(None, steps), default=0)
 
 
@@ -28,7 +29,7 @@ def find_causes(scene: Scene) -> set[int]:
     violation = find_violating_step(scene)
     causes = {violation}
     affected = set()  # Every earlier step of these nodes is a cause.
-    for verdict in scene["properties"]:
+    for verdict in list_told_verdicts(scene):
         if verdict["violated"] == violation:
             affected.update(verdict["between"])
     for number in range(violation, 0, -1):

@@ -13,8 +13,8 @@ from consensus_lab.model.node import Node
 from consensus_lab.model.run import Run
 from consensus_lab.model.values.snapshots import strict_equal
 from consensus_lab.model.values.text import show
-from consensus_lab.viz.scene.appearance import can_decide
 from consensus_lab.viz.scene.logs import has_log
+from consensus_lab.viz.scene.methods import can_decide
 from consensus_lab.viz.scene.printing.chips import to_text
 from consensus_lab.viz.scene.printing.phrases import get_field_verbs
 from consensus_lab.viz.scene.types import Field, NodeExtras, NodeShape, NodeState, Step, Timer
@@ -60,7 +60,7 @@ class NodeStateBuilder:
         if timers := self._list_timers(step, node):
             extras["timers"] = timers
         fields = [
-            Field(name, view_model.print_field(name, contents))
+            Field(name, view_model.print_field(name, contents, view_model.system.classes[node]))
             for name, contents in view_model.get_fields(step, node).items()
         ]
         return {"state": shape, "value": value, "status": status, **extras, "fields": fields}

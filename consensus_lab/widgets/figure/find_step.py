@@ -48,7 +48,7 @@ def _list_phrases(run: Run, properties: Iterable[Property]) -> list[list[str]]:
     phrases: list[list[str]] = [[]]
     for step, event in enumerate(run.events, 1):
         effects = [f"{names[event.node]} {effect}" for effect in run.effects(step)]
-        phrases.append([describe(event, names), *effects])
+        phrases.append([describe(event, names, run.system.classes), *effects])
     for name, violation in run.check(properties).items():
         phrases[violation.step] += [f"{name} is violated", f"{quote_property(name)} is violated"]
     return phrases

@@ -3,7 +3,6 @@
 import pytest
 
 from consensus_lab import Message, Node, System, always, simulate
-from consensus_lab.model.values.text import MANY_NODES, ONE_NODE
 from consensus_lab.viz.scene.appearance import VOTE_FIELDS
 from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.viz.scene.logs import COMMIT_FIELDS
@@ -73,5 +72,5 @@ def test_only_a_whole_name_makes_a_refusal(name, field, is_refusal):
 
 def test_reference_lists_the_names():
     page = (BOOK / "reference/api/widgets.md").read_text(encoding="utf-8")
-    names = *REFUSAL_CLASSES, *CONSENT_FIELDS, *VOTE_FIELDS, *COMMIT_FIELDS, *ONE_NODE, *MANY_NODES
+    names = *REFUSAL_CLASSES, *CONSENT_FIELDS, *VOTE_FIELDS, *COMMIT_FIELDS
     assert [name for name in names if f"`{name}`" not in page] == [], "list them in book/reference/api/widgets.md"

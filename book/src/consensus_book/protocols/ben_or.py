@@ -17,6 +17,8 @@ proposal of its own adopts the first value it receives.
 """
 
 from consensus_lab import Message, Node
+from consensus_lab.model.values.node_ids import NodeName
+from consensus_lab.model.values.text import Phrase
 
 
 class Report(Message):
@@ -105,5 +107,5 @@ class BenOr(Node):
         if name == "received" and value:
             round = min(m.round for _, m in value)
             votes = sorted((type(m) is Suggest, sender, m.value) for sender, m in value if m.round == round)
-            return [(sender, ("suggests", vote) if is_suggestion else vote) for is_suggestion, sender, vote in votes]
+            return [Phrase((NodeName(i), *["suggests"] * is_suggestion, vote)) for is_suggestion, i, vote in votes]
         return value

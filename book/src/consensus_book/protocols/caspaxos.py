@@ -24,19 +24,19 @@ reads, checks the condition and proposes the update. Originally this took four r
 commit.
 """
 
-from consensus_lab import Message
+from consensus_lab import Message, NodeId
 from consensus_lab.model.values.snapshots import copy_value
 from consensus_lab.protocols import ExactlyOnce, RegisterMachine
 from consensus_lab.protocols.paxos import NO_BALLOT, Accepted, Prepare
 from consensus_lab.protocols.replication.clients import Request
 from consensus_lab.protocols.replication.replicas import Server
-from consensus_lab.protocols.state_machines import Entry
+from consensus_lab.protocols.state_machines import Entry, format_state
 
 
 class Promise(Message):
     """Phase 1b; `accepted` is the sender's last vote: (ballot, (state, first command)), or None."""
 
-    ballot: tuple[int, int]
+    ballot: tuple[int, NodeId]
     accepted: tuple | None
 
     caption = "I promise to ignore all ballots before {ballot}; my last vote: {accepted}"
@@ -46,7 +46,7 @@ class Promise(Message):
 class Accept(Message):
     """Phase 2a: a proposer asks the acceptors to vote for a value."""
 
-    ballot: tuple[int, int]
+    ballot: tuple[int, NodeId]
     value: tuple
 
     caption = "in ballot {ballot}, accept {value}!"
@@ -73,13 +73,13 @@ class Register(Server):
     """
 
     # acceptor
-    promised: tuple[int, int] = NO_BALLOT  # earlier ballots are ignored
+    promised: tuple[int, NodeId] = NO_BALLOT  # earlier ballots are ignored
     accepted: tuple | None = None  # the last vote: (ballot, (state, first command))
     # proposer
-    ballot: tuple[int, int] | None = None  # the ballot it is running
-    promises: dict = {}  # acceptor -> its last vote
+    ballot: tuple[int, NodeId] | None = None  # the ballot it is running
+    promises: dict[NodeId, tuple | None] = {}  # acceptor -> its last vote
     proposal: tuple | None = None  # the value proposed in phase 2: (state, first command)
-    votes: set = set()  # the acceptors that have accepted it
+    votes: set[NodeId] = set()  # the acceptors that have accepted it
 
     durable = (*Server.durable, "promised", "accepted")
     card_fields = ("promised", "accepted")
@@ -159,6 +159,8 @@ class Register(Server):
         match name, value:
             case "accepted", (ballot, ((state, _), _)):
                 return ballot, state
-            case (("value" | "proposal"), ((state, _), _)) | ("state", (state, _)):
+            case (("value" | "proposal"), ((state, _), _)):
                 return state
+            case "state", (state, _):
+                return format_state(state)
         return value

@@ -14,7 +14,7 @@ from itertools import pairwise
 from consensus_lab.viz.scene.captions.key_moments import choose_steps, classify_majorities, narrate_moment
 from consensus_lab.viz.scene.captions.short import Discard
 from consensus_lab.viz.scene.types import MessageRow, MomentRow, NodeState, Scene, Step
-from consensus_lab.viz.scene.verdicts import name_violation
+from consensus_lab.viz.scene.verdicts import list_told_verdicts, name_violation, tell_violation
 
 MAX_MOMENTS_BEFORE_FORK = 4  # unless more steps than that are essential
 MAX_MOMENTS_IN_PART = 6  # likewise; the ending comes on top
@@ -58,7 +58,7 @@ def _tell_step(step: Step) -> str:
 def _tell_intervention(scene: Scene, number: int) -> str:
     """Caption a move or a fault by itself, with no summary of the steps before it."""
     caption = _tell_step(scene["steps"][number - 1])
-    for verdict in scene["properties"]:
+    for verdict in list_told_verdicts(scene):
         violation = name_violation(verdict)
         if verdict["violated"] == number and violation not in caption:
             return f"{caption} {violation}."
@@ -74,8 +74,8 @@ def _tell_ending(scene: Scene, is_news: bool) -> str:
     caption = _tell_step(step)
     if step.get("effect") == "fails":  # Then the caption and the ending both give the error.
         return caption
-    for verdict in scene["properties"]:
-        violation = f"{name_violation(verdict)}: {verdict['why']}."
+    for verdict in list_told_verdicts(scene):
+        violation = f"{tell_violation(verdict)}."
         if ending.startswith(violation):  # A step without a story has its full caption, which says the same.
             caption = caption.replace(f" {violation}", "")
     return f"{caption} {ending}"
@@ -90,7 +90,7 @@ class _Story:
         self._steps = dict(enumerate(scene["steps"], 1))
         self._majorities = classify_majorities(scene)
         self._has_log = "logs" in scene
-        self._is_for_deciding = any(verdict["name"] == "Termination" for verdict in scene["properties"])
+        self._is_for_deciding = any(verdict["name"] == "Termination" for verdict in list_told_verdicts(scene))
         self._sent: dict[int, list[MessageRow]] = {}  # by step
         for message in scene["messages"]:
             self._sent.setdefault(message.sent, []).append(message)
@@ -114,7 +114,7 @@ class _Story:
 
     def _iter_essential_steps(self, part: range) -> Iterator[int]:
         yield from (number for number in part if _is_intervention(self._steps[number]))
-        for verdict in self._scene["properties"]:
+        for verdict in list_told_verdicts(self._scene):
             violation = verdict["violated"]
             if violation is not None and violation in part and not verdict.get("eventual"):
                 yield violation

@@ -8,9 +8,9 @@ from consensus_lab.model.lifetimes import MessageRecord
 from consensus_lab.model.properties.definitions import Termination
 from consensus_lab.model.properties.fairness import is_paused, omit_delivered
 from consensus_lab.model.run import Run
-from consensus_lab.viz.scene.appearance import needs_majority
 from consensus_lab.viz.scene.logs import list_servers
 from consensus_lab.viz.scene.majorities import list_members
+from consensus_lab.viz.scene.methods import needs_majority
 from consensus_lab.viz.scene.printing.phrases import spell
 from consensus_lab.viz.scene.view_model import RunViewModel
 

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from consensus_lab.model.properties.fairness import omit_delivered
 from consensus_lab.viz.scene.printing.phrases import join_phrases
 from consensus_lab.viz.scene.types import PropertyStatus
-from consensus_lab.viz.scene.verdicts import name_violation
+from consensus_lab.viz.scene.verdicts import tell_violation
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 
@@ -34,7 +34,7 @@ def _describe_violation(view_model: RunViewModel, verdict: PropertyStatus, step:
         return "But nobody has proposed it."
     if verdict["name"] == "Termination" and run.system.is_quiescent(omit_delivered(run.rewind(step))):
         return _describe_deadlock(view_model, step)
-    return f"{name_violation(verdict)}: {verdict['why']}."
+    return f"{tell_violation(verdict)}."
 
 
 def _describe_conflicts(view_model: RunViewModel, step: int, decision: str) -> str:

@@ -10,6 +10,7 @@ from consensus_lab.model.values.text import join_words
 FIRST_STRONG_ISOLATE = "\u2068"
 POP_DIRECTIONAL_ISOLATE = "\u2069"
 MAX_SHORT_LABEL = 10  # characters
+MAX_QUOTED_VALUE = 80  # characters, in a sentence
 NUMBERS = "zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"
 
 
@@ -77,6 +78,11 @@ def spell(number: int) -> str:
 def format_float(number: float) -> str:
     """Round a number to six decimal places, or to six significant digits if it is less than one."""
     return str(round(number, 6) if abs(number) >= 1 else float(f"{number:.6g}"))
+
+
+def shorten(text: str, limit: int | None = MAX_QUOTED_VALUE) -> str:
+    """Cut a text that has more than `limit` characters, and end it with an ellipsis."""
+    return text if limit is None or len(text) <= limit else text[: limit - 1] + "…"
 
 
 def abbreviate(text: str) -> str:

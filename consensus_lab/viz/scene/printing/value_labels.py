@@ -17,7 +17,8 @@ from consensus_lab.model.messages import Message
 from consensus_lab.model.run import Run
 from consensus_lab.model.values import Value
 from consensus_lab.model.values.snapshots import freeze
-from consensus_lab.model.values.text import get_fields, show
+from consensus_lab.model.values.text import show
+from consensus_lab.viz.scene.methods import can_decide
 from consensus_lab.viz.scene.node_steps import iter_node_steps
 
 COLOR_SLOTS = {"red": 0, "blue": 1, "amber": 2, "yellow": 2, "orange": 2, "violet": 3, "purple": 3, "green": 5}
@@ -46,19 +47,19 @@ class ValueLabels:
     slots : dict of str to int
         The palette position of each label. If the nodes have terms, as in Raft, every value is gray and the terms get
         the colors, under labels such as "T2". That doesn't apply if any value names a color, such as "green".
-    command_types : set of type
-        The classes of the user's commands that are records, such as dataclasses, named tuples and messages.
     """
 
     def __init__(self, run: Run) -> None:
         self._labels: dict[Hashable, str] = {}
         self._kinds: set[type] = set()
-        self.command_types = _find_command_types(run)
         commands = []
+        is_for_deciding = can_decide(run.system)
         for value in _iter_values(run):
+            if isinstance(value, (int, float)) and not is_for_deciding:  # A counter would equal it by coincidence.
+                continue
             label = self._labels.setdefault(_make_key(value), show(value))
             self._kinds.add(_get_kind(value))
-            if _is_command(value) or self.list_record_commands(value):
+            if _is_command(value):
                 commands.append(label)
         self._commands = set(commands)
         self.texts = list(dict.fromkeys(self._labels.values()))
@@ -83,11 +84,6 @@ class ValueLabels:
         """Like `get`, but None for a command, which reads better field by field. A label is never split into chips."""
         text = self.get(value)
         return None if text in self._commands else text
-
-    def list_record_commands(self, proposal: Value) -> tuple[Value, ...]:
-        """Return the commands in a proposal if any of them has one of `command_types`, or else an empty tuple."""
-        commands = _split_proposal(proposal)
-        return commands if any(type(command) in self.command_types for command in commands) else ()
 
 
 def _get_kind(value: Value) -> type:
@@ -127,26 +123,6 @@ def _is_command(value: Value) -> bool:
     if isinstance(value, tuple) and value:
         return isinstance(value[0], Message)
     return isinstance(value, Message)
-
-
-def _find_command_types(run: Run) -> set[type]:
-    """Return the classes of the user's records that are a message's ``command``, or are proposed to a service."""
-    commands = [getattr(record.envelope.message, "command", None) for record in run.message_records]
-    if any(hasattr(cls, "machine") for cls in run.system.classes):
-        commands += [command for value in _iter_values(run) for command in _split_proposal(value)]
-    return {type(command) for command in commands if _is_own_record(command)}
-
-
-def _is_own_record(command: Value) -> bool:
-    if not isinstance(command, Message):
-        return get_fields(command) is not None
-    is_for_cluster = list(command._fields) == ["server"]  # such as a change of membership, which does name a node
-    return not is_for_cluster and not type(command).__module__.startswith("consensus_lab.protocols")
-
-
-def _split_proposal(value: Value) -> tuple[Value, ...]:
-    """Return the items of a plain tuple, which is how a client takes several commands, or else the value alone."""
-    return value if type(value) is tuple else (value,)
 
 
 def assign_color_slots(texts: Sequence[str], commands: Collection[str] = ()) -> dict[str, int]:

@@ -9,6 +9,7 @@ import ast
 import reprlib
 
 from consensus_lab.model.values import Value
+from consensus_lab.model.values.node_ids import NODE, Hint, read_hints, read_result_hints
 from consensus_lab.viz.scene.printing.chips import to_text
 from consensus_lab.viz.scene.printing.printer import COLLECTIONS
 from consensus_lab.viz.scene.tracing.expressions import abbreviate_source, get_name, is_computed
@@ -29,6 +30,10 @@ class NoteWriter:
 
     def __init__(self, view_model: RunViewModel) -> None:
         self._view_model = view_model
+        # A variable prints like the field of the same name, as when a ``case`` has taken it from a message.
+        self._hints = {"id": NODE, "sender": NODE, "nodes": Hint(items=NODE)}
+        for cls in view_model.classes:
+            self._hints |= read_result_hints(cls) | read_hints(cls)
 
     def write(self, record: Record, label: str) -> Chips:
         """Return the note for a record. If it starts a scope, `label` may say which, as in "iteration 2 of 3"."""
@@ -41,7 +46,13 @@ class NoteWriter:
 
     def _describe_scope(self, record: Record, label: str) -> str:
         """Add the loop's variables to a label if they are short, as in "iteration 2 of 3: to = B"."""
-        assignments = [f"{name} = {self._format(value, name)}" for name, value in record.values if name != "_"]
+        collection = self._find_hint(getattr(record.location.node, "iter", None))
+        hint = collection.items if collection and len(record.values) == 1 else None
+        assignments = [
+            f"{name} = {self._format(value, name, hint or self._hints.get(name))}"
+            for name, value in record.values
+            if name != "_"
+        ]
         variables = ", ".join(text for text in assignments if UNPRINTABLE not in text)
         return f"{label}: {variables}" if 0 < len(variables) <= MAX_TEXT else label
 
@@ -55,7 +66,7 @@ class NoteWriter:
         for name, value in record.values:
             if name == "_":
                 continue
-            chips = self._print(value, name)
+            chips = self._print(value, name, self._hints.get(name))
             if chips != [UNPRINTABLE]:
                 note.extend(chips)
         return note
@@ -82,7 +93,7 @@ class NoteWriter:
             return self._describe_comparison(node, test, outcome)
         name = abbreviate_source(node)
         if type(test.value) is not bool:
-            return f"{name} is {self._format(test.value, get_name(node))}"
+            return f"{name} is {self._format(test.value, get_name(node), self._find_hint(node))}"
         if test.is_true:
             return f"{name} is true"
         return f"not {name}" if outcome else f"{name} is false"
@@ -91,12 +102,12 @@ class NoteWriter:
         match node:
             # The source already shows the constant, so the value on the left says it all.
             case ast.Compare(left, [_], [ast.Constant(None | str() | bool())]) if test.operands[0] is not False:
-                return f"{abbreviate_source(left)} is {self._format(test.operands[0], get_name(left))}"
+                text = self._format(test.operands[0], get_name(left), self._find_hint(left))
+                return f"{abbreviate_source(left)} is {text}"
 
         name = _name_operands(node)
         operators = [type(operator) for operator in node.ops]
-        is_lookup = operators[0] in (ast.In, ast.NotIn) and get_name(node.comparators[0]) == name
-        texts = [self._format(value, name, is_item=is_lookup) for value in test.operands]
+        texts = [self._format(value, name, hint) for value, hint in zip(test.operands, self._list_hints(node))]
         if len(operators) == 1 and operators[0] in WORDS:
             words = WORDS if test.is_true else OPPOSITE_WORDS
             return f" {words[operators[0]]} ".join(texts)
@@ -113,17 +124,29 @@ class NoteWriter:
             return text
         return f"not ({text})" if outcome else f"{text} is false"
 
-    def _print(self, value: Value, name: str, is_item: bool = False) -> Chips:
+    def _find_hint(self, node: ast.expr | None) -> Hint | None:
+        """Return where a variable, a field or the result of a method has node IDs."""
+        return self._hints.get(get_name(node.func if isinstance(node, ast.Call) else node)) if node else None
+
+    def _list_hints(self, comparison: ast.Compare) -> list[Hint | None]:
+        """Return a hint for each operand. They are of one kind, or else an item and its collection."""
+        hints = list(map(self._find_hint, [comparison.left, *comparison.comparators]))
+        if isinstance(comparison.ops[0], (ast.In, ast.NotIn)):
+            item = hints[0] or (hints[1] and hints[1].items)
+            return [item, hints[1] or Hint(items=item), *hints[2:]]
+        return [next(filter(None, hints), None)] * len(hints)
+
+    def _print(self, value: Value, name: str, hint: Hint | None) -> Chips:
         try:
-            return self._view_model.to_chips(value, name, is_item)
+            return self._view_model.to_chips(value, name, hint)
         except Exception:  # unlike a field, a local variable can hold anything
             return [UNPRINTABLE]
 
-    def _format(self, value: Value, name: str, is_item: bool = False) -> str:
+    def _format(self, value: Value, name: str, hint: Hint | None) -> str:
         """Print a value as a short piece of a sentence."""
         if isinstance(value, COLLECTIONS) and not value:
             return "[]"
-        chips = self._print(value, name, is_item)
+        chips = self._print(value, name, hint)
         text = to_text(chips, ", ")
         if len(text) > MAX_TEXT:
             text = f"{text[: MAX_TEXT - 1]}…"
@@ -133,9 +156,7 @@ class NoteWriter:
 def _name_operands(comparison: ast.Compare) -> str:
     """Return the name under which to print all the operands of a comparison.
 
-    The printer goes by names to tell a node ID from a number; see `printer`. Operands that are compared are of one
-    kind, so in ``x == self.leader`` both print as a "leader". ``self.id`` is printed as a "node".
+    Operands that are compared are of one kind, so in ``x == self.leader`` both print as a "leader".
     """
     attributes = [part for part in (comparison.left, *comparison.comparators) if isinstance(part, ast.Attribute)]
-    name = get_name(attributes[0] if attributes else comparison.left)
-    return "node" if name == "id" else name
+    return get_name(attributes[0] if attributes else comparison.left)

@@ -1,6 +1,6 @@
 """A lock that expires, and hands out a fencing token each time it is granted."""
 
-from consensus_lab import Message, Node
+from consensus_lab import Message, Node, NodeId
 
 
 class Acquire(Message):
@@ -18,7 +18,7 @@ class Grant(Message):
 class LockService(Node):
     """Grant the lock if it is free, and take it back when it expires."""
 
-    holder: int | None = None
+    holder: NodeId | None = None
     last_token: int = 0
     durable = ("last_token",)
     decides = False

@@ -1,6 +1,6 @@
 """Echo: a value counts once a majority has repeated it. It's safe, but two proposals can get stuck."""
 
-from consensus_lab import Message, Node
+from consensus_lab import Message, Node, NodeId
 
 
 class Say(Message):
@@ -22,7 +22,7 @@ class EchoBroadcast(Node):
     """Say, echo, ready: half of Bracha's reliable broadcast."""
 
     echoed: str | None = None
-    echoes: dict = {}  # node -> value
+    echoes: dict[NodeId, str] = {}  # node -> value
 
     def propose(self, value):
         self.broadcast(Say(value))

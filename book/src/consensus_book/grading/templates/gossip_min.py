@@ -1,6 +1,6 @@
 """Gossip: forward the smallest value seen, and decide once no smaller one can arrive. When is that?"""
 
-from consensus_lab import Message, Node
+from consensus_lab import Message, Node, NodeId
 
 
 class Smallest(Message):
@@ -10,7 +10,7 @@ class Smallest(Message):
 
 class GossipMin(Node):
     smallest: str | None = None
-    senders: set[int] = set()
+    senders: set[NodeId] = set()
 
     def propose(self, value):
         self.learn(value)

@@ -1,6 +1,6 @@
 """Majority vote: safe in every schedule. Try four nodes, or three with one crash."""
 
-from consensus_lab import Message, Node
+from consensus_lab import Message, Node, NodeId
 
 
 class VoteFor(Message):
@@ -15,7 +15,7 @@ class Voted(Message):
 
 class MajorityVote(Node):
     vote: str | None = None
-    votes: dict = {}  # node -> value
+    votes: dict[NodeId, str] = {}  # node -> value
 
     def propose(self, value):
         self.broadcast(VoteFor(value))

@@ -1,10 +1,10 @@
 """Ring: a token goes around once, and everybody decides on what it says. What if there are two tokens?"""
 
-from consensus_lab import Message, Node
+from consensus_lab import Message, Node, NodeId
 
 
 class Token(Message):
-    owner: int
+    owner: NodeId
     value: str
     caption = "pass this on: {value}"
 

@@ -1,6 +1,6 @@
 """Tie-break: a majority vote that gives up waiting. Allow a timeout, and it disagrees."""
 
-from consensus_lab import Message, Node
+from consensus_lab import Message, Node, NodeId
 
 
 class VoteFor(Message):
@@ -15,7 +15,7 @@ class Voted(Message):
 
 class TieBreakVote(Node):
     vote: str | None = None
-    votes: dict = {}  # node -> value
+    votes: dict[NodeId, str] = {}  # node -> value
 
     def propose(self, value):
         self.broadcast(VoteFor(value))

@@ -1,6 +1,6 @@
 """Two-phase commit: commit a value only if nobody objects. Between phases, everyone depends on node A."""
 
-from consensus_lab import Message, Node, always
+from consensus_lab import Message, Node, NodeId, always
 
 
 class Prepare(Message):
@@ -27,7 +27,7 @@ class TwoPhaseCommit(Node):
     """Node 0 asks all of the others, and commits when all have said yes."""
 
     asked: str | None = None
-    agreed: set[int] = set()
+    agreed: set[NodeId] = set()
     prepared: bool = False
 
     durable = ("prepared",)

@@ -1,6 +1,6 @@
 """Unanimous: decide when everybody wants the same value. With different proposals, that never happens."""
 
-from consensus_lab import Message, Node
+from consensus_lab import Message, Node, NodeId
 
 
 class Say(Message):
@@ -9,7 +9,7 @@ class Say(Message):
 
 
 class Unanimous(Node):
-    heard: dict = {}  # node -> value
+    heard: dict[NodeId, str] = {}  # node -> value
 
     def propose(self, value):
         if self.id not in self.heard:

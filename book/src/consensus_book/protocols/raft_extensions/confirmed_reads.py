@@ -1,6 +1,6 @@
 """Bookkeeping for reads that wait until a majority confirms the leader."""
 
-from consensus_lab import Node
+from consensus_lab import Node, NodeId
 
 
 class ConfirmedReads(Node):
@@ -12,7 +12,7 @@ class ConfirmedReads(Node):
     last_applied: int = 0  # the highest index applied to the state machine
     last_request: int = 0  # the number of confirmation requests sent
     reads: list = []  # (request number, entry, log index that must be applied first)
-    confirmed: dict[int, int] = {}  # server -> the latest request it confirmed
+    confirmed: dict[NodeId, int] = {}  # server -> the latest request it confirmed
 
     def postpone(self, entry, read_index):
         """Queue a read until a new request is confirmed and the log is applied up to `read_index`."""

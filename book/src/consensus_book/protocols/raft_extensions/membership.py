@@ -9,7 +9,7 @@ A non-member does not campaign and its vote does not count. It still answers req
 without knowing yet. A removed leader steps down once its removal is committed.
 """
 
-from consensus_lab import Message, ProtocolError
+from consensus_lab import Message, NodeId, ProtocolError
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft.messages import NoOp
 
@@ -17,7 +17,7 @@ from consensus_lab.protocols.raft.messages import NoOp
 class Members(Message):
     """A log entry that sets the cluster membership."""
 
-    servers: frozenset[int]
+    servers: frozenset[NodeId]
 
     @property
     def label(self) -> str:
@@ -28,7 +28,7 @@ class Members(Message):
 class AddServer(Message):
     """A command that asks the leader to add a server."""
 
-    server: int
+    server: NodeId
 
     label = caption = "add {server}"
 
@@ -36,7 +36,7 @@ class AddServer(Message):
 class RemoveServer(Message):
     """A command that asks the leader to remove a server."""
 
-    server: int
+    server: NodeId
 
     label = caption = "remove {server}"
 

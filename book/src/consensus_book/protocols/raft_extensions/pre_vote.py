@@ -7,7 +7,7 @@ few followers, which then reject every other candidate. `CheckQuorum` makes such
 Neither needs a clock. A follower considers its leader alive until its election timer fires.
 """
 
-from consensus_lab import Message
+from consensus_lab import Message, NodeId
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft import AppendEntriesReply
 from consensus_lab.protocols.raft.messages import InTerm
@@ -56,7 +56,7 @@ class PreVote(Raft):
     https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
     """
 
-    pre_votes: set = set()  # the servers that would vote for it
+    pre_votes: set[NodeId] = set()  # the servers that would vote for it
 
     def timeout(self, name):
         if name == "election":
@@ -109,7 +109,7 @@ class CheckQuorum(PreVote):
     https://decentralizedthoughts.github.io/2020-12-12-raft-liveness-full-omission/.
     """
 
-    active_followers: set = set()  # the servers that have answered the leader since the last check
+    active_followers: set[NodeId] = set()  # the servers that have answered the leader since the last check
 
     def become_leader(self):
         super().become_leader()

@@ -4,7 +4,7 @@ The leader stops accepting commands, brings its successor's log up to date, and 
 successor does not take over in time, the leader resumes. Safety is unaffected, since any server may always campaign.
 """
 
-from consensus_lab import Message
+from consensus_lab import Message, NodeId
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft import AppendEntriesReply
 from consensus_lab.protocols.raft.messages import InTerm
@@ -13,7 +13,7 @@ from consensus_lab.protocols.raft.messages import InTerm
 class HandOver(Message):
     """A request that the leader transfer leadership to `server`. It is not logged."""
 
-    server: int
+    server: NodeId
 
 
 class TimeoutNow(InTerm):
@@ -32,7 +32,7 @@ class TransferRaft(Raft):
     https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
     """
 
-    transfer_target: int | None = None  # the target of the transfer in progress
+    transfer_target: NodeId | None = None  # the target of the transfer in progress
 
     def propose(self, command):
         match command:

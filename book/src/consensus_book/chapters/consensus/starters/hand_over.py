@@ -1,4 +1,4 @@
-from consensus_lab import Message, Node
+from consensus_lab import Message, Node, NodeId
 
 B, C = 1, 2
 
@@ -20,7 +20,7 @@ class Moved(Message):
 class Handover(Node):
     """The chapter's coordinator, which moves from C to B."""
 
-    coordinator: int = C
+    coordinator: NodeId = C
     request: str | None = None  # what this node's client proposed
     value: str | None = None  # what this node picked as coordinator
 

@@ -3,7 +3,7 @@
 A higher ballot can overwrite a value that is already chosen.
 """
 
-from consensus_lab import Node
+from consensus_lab import Node, NodeId
 from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise
 
 
@@ -15,9 +15,9 @@ class PromiseOnly(Node):
     # Proposer state
     client_value: object = None  # what our client asked for
     ballot: tuple | None = None  # the ballot we're running
-    promises: dict = {}  # acceptor -> its last vote
+    promises: dict[NodeId, tuple | None] = {}  # acceptor -> its last vote
     proposal: object = None  # this ballot's value, once phase 1 is over
-    votes: set = set()  # the acceptors that have voted for it
+    votes: set[NodeId] = set()  # the acceptors that have voted for it
 
     def propose(self, value):
         if self.client_value is None:

@@ -1,4 +1,4 @@
-from consensus_lab import Message, Node
+from consensus_lab import Message, Node, NodeId
 
 
 class VoteFor(Message):
@@ -15,7 +15,7 @@ class SwitchingVote(Node):
     """Majority voting. A red voter that sees a tie switches to blue."""
 
     vote: str | None = None
-    votes: dict = {}  # node -> value
+    votes: dict[NodeId, str] = {}  # node -> value
 
     def propose(self, value):
         self.broadcast(VoteFor(value))

@@ -1,4 +1,4 @@
-from consensus_lab import Message, Node
+from consensus_lab import Message, Node, NodeId
 
 
 class Vote(Message):
@@ -11,7 +11,7 @@ class SplitVote(Node):
     """Vote for the first value you hear. A majority decides."""
 
     vote: str | None = None
-    votes: dict = {}  # node -> value
+    votes: dict[NodeId, str] = {}  # node -> value
 
     def propose(self, value):
         self.cast(value)
