@@ -12,7 +12,12 @@ from typing import Any
 from consensus_lab.model.messages import Message
 from consensus_lab.model.values import Value
 from consensus_lab.model.values.node_ids import Hint, NodeName, read_hints
-from consensus_lab.model.values.text import Phrase, show
+from consensus_lab.model.values.text import Phrase, get_fields, show
+
+
+def list_fields(record: Any) -> Iterable[str]:
+    """Return the names of the fields of a message, or of another record."""
+    return record._fields if isinstance(record, Message) else get_fields(record) or ()  # pyright: ignore[reportPrivateUsage]
 
 
 class Notation:
@@ -35,7 +40,7 @@ class Notation:
     def read_fields(self, message: Any) -> dict[str, tuple[Value, Hint | None]]:
         """Return the value to print for each field of a message, with its hint."""
         hints = read_hints(message.__class__)
-        return {name: self.substitute(name, getattr(message, name), hints.get(name)) for name in message._fields}
+        return {name: self.substitute(name, getattr(message, name), hints.get(name)) for name in list_fields(message)}
 
     def format(self, value: Value, hint: Hint | None = None) -> str:
         """Format any value."""

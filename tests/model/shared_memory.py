@@ -4,7 +4,7 @@ The memory is a node that serves reads and writes one at a time. Each thread is 
 messages, so thread interleavings correspond to delivery orders.
 """
 
-from consensus_lab import Message, Node
+from consensus_lab import Message, Node, NodeId
 
 MEMORY = 0  # the memory is node 0, the threads are the others
 
@@ -59,8 +59,8 @@ class Memory(Node):
     """One variable and one lock."""
 
     value: object = None
-    holder: int | None = None
-    waiting: list[int] = []
+    holder: NodeId | None = None
+    waiting: list[NodeId] = []
 
     decides = False
 

@@ -11,6 +11,7 @@ from consensus_lab import (
     Crash,
     Message,
     Node,
+    NodeId,
     Propose,
     Run,
     System,
@@ -36,7 +37,7 @@ class Transaction:
 
 @dataclass(frozen=True)
 class Lease:
-    holder: int
+    holder: NodeId
     status: Status
 
 
@@ -50,9 +51,9 @@ class Clock:
         self.ticks, self.name = ticks, "wall"
 
 
-def list_effects(old, new, name="x"):
+def list_effects(old, new, name="x", annotation=object):
     """Return the effects of a step in which node A replaces the value of a field."""
-    members = {"__annotations__": {name: object}, name: old, "receive": lambda self, sender, message: None}
+    members = {"__annotations__": {name: annotation}, name: old, "receive": lambda self, sender, message: None}
     cls = type("Changer", (Node,), members | {"propose": lambda self, value: setattr(self, name, value[0])})
     return "; ".join(Run(System(cls, 3)).then(Propose(0, [new])).effects(1))
 
@@ -87,21 +88,50 @@ def test_effects_show_the_part_that_changed(old, new, expected):
     assert list_effects(old, new) == expected
 
 
+type Request = tuple[int, NodeId]
+type Tree = dict[NodeId, Tree]
+
+
 @pytest.mark.parametrize(
-    "name, old, new, expected",
+    "annotation, old, new, expected",
     [
-        ("leader", None, 1, "leader = B"),
-        ("leader", None, -1, "leader = -1"),
-        ("term", 0, 1, "term = 1"),
-        ("peers", 0, 2, "peers = 2"),
-        ("peers", {0}, {0, 2}, "peers |= {C}"),
-        ("voted_for", {}, {1: "x"}, "voted_for[1] = x"),
-        ("store", {}, {0: "x"}, "store[0] = x"),
-        ("slots", {0: "", 1: "", 2: ""}, {0: "", 1: "x", 2: ""}, "slots[1] = x"),
+        (int, None, 1, "leader = 1"),
+        (NodeId | None, None, 1, "leader = B"),
+        ("NodeId | None", None, 1, "leader = B"),
+        ("Undefined[", None, 1, "leader = 1"),
+        (NodeId, 0, -1, "leader = -1"),
+        (NodeId, 0, True, "leader = True"),
+        (set[NodeId], 0, 2, "leader = 2"),
+        (set[NodeId], {0}, {0, 2}, "leader |= {C}"),
+        (dict[int, NodeId], {}, {1: 2}, "leader[1] = C"),
+        (dict[NodeId, int], {}, {1: 2}, "leader[B] = 2"),
+        (dict[int, set[NodeId]], {1: {0}}, {1: {0, 2}}, "leader[1] |= {C}"),
+        (tuple[NodeId, ...], (0,), (0, 1, 2), "leader += (B, C)"),
+        (list[Request], [], [(1, 1)], "leader += [(1, B)]"),
+        (Request | None, None, (2, 0), "leader = (2, A)"),
+        (Tree, None, {0: {1: {}}}, "leader = {A: {B: {}}}"),
     ],
 )
-def test_only_node_ids_print_as_names(name, old, new, expected):
-    assert list_effects(old, new, name) == expected
+def test_integer_is_a_name_exactly_where_an_annotation_says_so(annotation, old, new, expected):
+    assert list_effects(old, new, "leader", annotation) == expected
+
+
+@pytest.mark.parametrize(
+    "hook, message, effect",
+    [
+        (lambda value: f"#{value}", "Write #2", "store = #{2: 'x'}"),
+        (lambda value: "same", "Write same", "store[2] = x"),
+        (lambda value: value.keys(), "Write(slot=2)", "store = dict_keys([2])"),
+    ],
+)
+def test_format_field_reaches_the_transcript(hook, message, effect):
+    class Formatted(Member):
+        @staticmethod
+        def format_field(name, value):
+            return hook(value) if name in ("store", "slot") else value
+
+    run = simulate(System(Formatted, 3, {2: "go"}, network="fifo"))
+    assert f"C → A {message}" in str(run) and run.effects(4) == [effect]
 
 
 class State(Message):
@@ -110,7 +140,7 @@ class State(Message):
 
 
 class Suspect(Message):
-    node: int
+    node: NodeId
 
 
 class Write(Message):
@@ -119,10 +149,10 @@ class Write(Message):
 
 class Member(Node):
     store: dict = {}
-    heard: set = set()
+    heard: set[NodeId] = set()
 
     def __init__(self):
-        self.members = dict.fromkeys(self.nodes, Status.ALIVE)
+        self.members: dict[NodeId, Status] = dict.fromkeys(self.nodes, Status.ALIVE)
 
     def propose(self, value):
         for message in State(1, [3, 0]), Suspect(1), Write(self.id):
@@ -167,9 +197,9 @@ def test_figures_name_the_same_things():
     assert [step["caption"].split(". Nothing")[0] for step in scene["steps"][1:]] == [
         "A receives State(pred=1, succs=[3, 0]) from C. It adds C to heard.",
         "A receives Suspect B from C. It sets members[B] to SUSPECT.",
-        "A receives Write 2 from C. It adds 2: x to store",
+        "A receives Write 2 from C. It sets store[2] to x",
     ]
-    assert scene["messages"][0][-1] == [{"word": "pred"}, "1", {"word": "succs"}, "3", "0"]
+    assert scene["messages"][0][-1] == [{"word": "pred"}, "1", {"word": "succs"}, "[3, 0]"]
 
 
 CHECKS = {

@@ -82,7 +82,7 @@ def test_every_widget_tells_the_contents_the_changes_and_the_timers():
         "to Shop.",
         "Shop receives Response(request=1, status=412, body=conflict) from Bank. It sets state to gave up, status to "
         "412, replies to 1, and is_open to False, sends Charge to Bank, cancels its timer “retry”, and resets its "
-        "timer “audit”. “Safe” is violated: not c[1].is_open is true.",
+        "timer “audit”. “Safe” is violated: is_open is False at Shop.",
     ]
 
 
@@ -114,10 +114,10 @@ def test_timer_that_has_just_fired_is_started_again():
 def test_change_to_a_hidden_item_of_a_long_list_is_told():
     class Ledger(Node):
         decides = False
-        rows: list = [0] * 20
+        rows: list = [0] * 600
 
         def propose(self, value):
-            self.rows[0] = value
+            self.rows[400] = value
 
         def receive(self, sender, message):
             pass
@@ -140,7 +140,7 @@ def test_loss_of_items_is_told():
             pass
 
     [step] = build_scene(simulate(System(Truncator, 1, {0: 7})))["steps"]
-    assert step["caption"] == "A proposes 7. It shrinks rows to x and sets name to new."
+    assert step["caption"] == "A proposes 7. It shrinks rows to [x] and sets name to new."
 
 
 def test_authors_captions_replace_the_full_ones():

@@ -109,7 +109,7 @@ class Transcript:
         """Describe how the value at `path` changed: part by part, unless that takes longer than its new value."""
         if strict_equal(old, new):
             return []
-        has_parts = type(old) is type(new) and type(new) is not Phrase
+        has_parts = type(old) is type(new) and not isinstance(new, Phrase)
         parts = list(self._iter_changed_parts(path, old, new, hint or NO_HINT)) if has_parts else []
         # A single changed part is always shown by itself, however long it is.
         if len(parts) == 1:

@@ -129,7 +129,7 @@ def test_restart_caption_names_the_lost_timers():
     ("old", "new", "action"),
     [
         ([], [None], "adds none to read"),
-        ([], [[]], "adds none to read"),
+        ([], [[]], "adds [] to read"),
         ([None], [], "clears read"),
         ([], None, "changes read from [] to None"),
         (None, (), "changes read from None to ()"),

@@ -17,7 +17,7 @@ from consensus_lab.model.messages import Message
 from consensus_lab.model.run import Run
 from consensus_lab.model.values import Value
 from consensus_lab.model.values.snapshots import freeze
-from consensus_lab.model.values.text import show
+from consensus_lab.model.values.text import get_fields, show
 from consensus_lab.viz.scene.methods import can_decide
 from consensus_lab.viz.scene.node_steps import iter_node_steps
 
@@ -47,9 +47,12 @@ class ValueLabels:
     slots : dict of str to int
         The palette position of each label. If the nodes have terms, as in Raft, every value is gray and the terms get
         the colors, under labels such as "T2". That doesn't apply if any value names a color, such as "green".
+    command_types : set of type
+        The classes of the commands that are records, such as dataclasses, which print like messages.
     """
 
     def __init__(self, run: Run) -> None:
+        self.command_types = _find_command_types(run)
         self._labels: dict[Hashable, str] = {}
         self._kinds: set[type] = set()
         commands = []
@@ -59,7 +62,7 @@ class ValueLabels:
                 continue
             label = self._labels.setdefault(_make_key(value), show(value))
             self._kinds.add(_get_kind(value))
-            if _is_command(value):
+            if self.is_command(value):
                 commands.append(label)
         self._commands = set(commands)
         self.texts = list(dict.fromkeys(self._labels.values()))
@@ -84,6 +87,11 @@ class ValueLabels:
         """Like `get`, but None for a command, which reads better field by field. A label is never split into chips."""
         text = self.get(value)
         return None if text in self._commands else text
+
+    def is_command(self, value: Value) -> bool:
+        """Return whether a value is a message or a command, or a client's series of them."""
+        first = value[0] if type(value) is tuple and value else value
+        return isinstance(first, Message) or type(first) in self.command_types
 
 
 def _get_kind(value: Value) -> type:
@@ -118,11 +126,12 @@ def _list_terms(run: Run) -> list[int]:
     return list(range(max(1, last - MAX_TERMS), last + 1))
 
 
-def _is_command(value: Value) -> bool:
-    """Return whether a proposed value is a state machine's command, or a client's sequence of them."""
-    if isinstance(value, tuple) and value:
-        return isinstance(value[0], Message)
-    return isinstance(value, Message)
+def _find_command_types(run: Run) -> set[type]:
+    """Return the classes of the records that are a message's ``command``, or are proposed to a service."""
+    commands = [getattr(record.envelope.message, "command", None) for record in run.message_records]
+    if any(hasattr(cls, "machine") for cls in run.system.classes):
+        commands += [item for value in _iter_values(run) for item in (value if type(value) is tuple else (value,))]
+    return {type(command) for command in commands if get_fields(command) is not None}
 
 
 def assign_color_slots(texts: Sequence[str], commands: Collection[str] = ()) -> dict[str, int]:

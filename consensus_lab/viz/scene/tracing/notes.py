@@ -8,11 +8,13 @@ the whole condition is false: "1 = 2 is false", or "false, since leader is B". O
 import ast
 import reprlib
 
+from consensus_lab.model.messages import Message
 from consensus_lab.model.values import Value
 from consensus_lab.model.values.node_ids import NODE, Hint, read_hints, read_result_hints
 from consensus_lab.viz.scene.printing.chips import to_text
 from consensus_lab.viz.scene.printing.printer import COLLECTIONS
 from consensus_lab.viz.scene.tracing.expressions import abbreviate_source, get_name, is_computed
+from consensus_lab.viz.scene.tracing.instrumentation import list_targets
 from consensus_lab.viz.scene.tracing.recorder import UNPRINTABLE, Record, Test
 from consensus_lab.viz.scene.types import Chips
 from consensus_lab.viz.scene.view_model import RunViewModel
@@ -30,10 +32,11 @@ class NoteWriter:
 
     def __init__(self, view_model: RunViewModel) -> None:
         self._view_model = view_model
-        # A variable prints like the field of the same name, as when a ``case`` has taken it from a message.
-        self._hints = {"id": NODE, "sender": NODE, "nodes": Hint(items=NODE)}
+        self._attributes = {"id": NODE, "nodes": Hint(items=NODE)}  # the hints of fields and methods, by name
+        self._variables = {"sender": NODE}  # A ``case`` usually names a variable after the message's field.
         for cls in view_model.classes:
-            self._hints |= read_result_hints(cls) | read_hints(cls)
+            self._attributes |= read_result_hints(cls) | read_hints(cls)
+            self._variables |= read_hints(cls) if issubclass(cls, Message) else {}
 
     def write(self, record: Record, label: str) -> Chips:
         """Return the note for a record. If it starts a scope, `label` may say which, as in "iteration 2 of 3"."""
@@ -48,11 +51,7 @@ class NoteWriter:
         """Add the loop's variables to a label if they are short, as in "iteration 2 of 3: to = B"."""
         collection = self._find_hint(getattr(record.location.node, "iter", None))
         hint = collection.items if collection and len(record.values) == 1 else None
-        assignments = [
-            f"{name} = {self._format(value, name, hint or self._hints.get(name))}"
-            for name, value in record.values
-            if name != "_"
-        ]
+        assignments = [f"{name} = {self._format(value, name, hint)}" for name, value in record.values if name != "_"]
         variables = ", ".join(text for text in assignments if UNPRINTABLE not in text)
         return f"{label}: {variables}" if 0 < len(variables) <= MAX_TEXT else label
 
@@ -62,11 +61,14 @@ class NoteWriter:
             return []
         if len(record.values) > 1 and all(value is None for _, value in record.values):
             return []
+        statement = record.location.node
+        targets = {get_name(target): target for target in list_targets(statement)}
+        source = self._find_hint(getattr(statement, "value", None)) if len(record.values) == 1 else None
         note: Chips = []
         for name, value in record.values:
             if name == "_":
                 continue
-            chips = self._print(value, name, self._hints.get(name))
+            chips = self._print(value, name, self._find_hint(targets.get(name)) or source)
             if chips != [UNPRINTABLE]:
                 note.extend(chips)
         return note
@@ -126,7 +128,10 @@ class NoteWriter:
 
     def _find_hint(self, node: ast.expr | None) -> Hint | None:
         """Return where a variable, a field or the result of a method has node IDs."""
-        return self._hints.get(get_name(node.func if isinstance(node, ast.Call) else node)) if node else None
+        if isinstance(node, ast.Call):
+            node = node.func
+        hints = self._attributes if isinstance(node, ast.Attribute) else self._variables
+        return hints.get(get_name(node)) if node else None
 
     def _list_hints(self, comparison: ast.Compare) -> list[Hint | None]:
         """Return a hint for each operand. They are of one kind, or else an item and its collection."""

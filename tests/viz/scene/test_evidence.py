@@ -1,0 +1,108 @@
+"""A figure's ending is about the property that was asked for, and gives the values that break it."""
+
+import pytest
+
+from consensus_lab import Agreement, Node, Property, System, Validity, always, explore, leads_to, never, simulate
+from consensus_lab.viz.scene.build import build_scene
+from consensus_lab.widgets import Figure
+from consensus_lab.widgets.payloads import get_main_scene
+
+
+class Wallet(Node):
+    decides = False
+    balance: int = 5
+    payments: int = 0
+
+    @property
+    def is_overdrawn(self):
+        return self.balance < 0
+
+    def propose(self, amount):
+        self.balance -= amount
+        self.payments += 1
+
+    def receive(self, sender, message):
+        pass
+
+
+def money_is_conserved(c):
+    return sum(wallet.balance for wallet in c) == 10
+
+
+class Solvent(Property):
+    def check(self, c):
+        return ((1,), "B is in debt") if c.state(1)["balance"] < 0 else None
+
+
+@pytest.mark.parametrize(
+    ("prop", "why", "reads"),
+    [
+        (always(money_is_conserved), ": A has balance 5, and B has balance -2", [(0, "balance"), (1, "balance")]),
+        (never(lambda c: c["B"].is_overdrawn, name="P"), ": B has balance -2", [(1, "balance")]),
+        (never(lambda c: [node for node in c if node.is_overdrawn], name="P"), ": B has balance -2", [(1, "balance")]),
+        (never(lambda c: c.proposed, name="P"), "", None),
+        (
+            leads_to(lambda c: c.proposed, lambda c: c[0].payments, name="P"),
+            ": A has payments 0, and nothing more can happen",
+            [(0, "payments")],
+        ),
+        (Solvent(), ": B is in debt", [(1, "balance")]),
+    ],
+)
+def test_violation_is_explained_by_what_the_property_reads(prop, why, reads):
+    scene = build_scene(explore(System(Wallet, 2, {1: 7}), properties=[prop]).results[prop.name].run)
+    assert scene["ending"] == f"“{prop.name}” is violated{why}."
+    assert scene["properties"][0].get("reads") == reads
+
+
+def test_report_quotes_the_name_of_a_condition():
+    prop = always(money_is_conserved)
+    assert (
+        explore(System(Wallet, 2, {1: 7}), properties=[prop]).results[prop.name].reason
+        == "“money is conserved” is false"
+    )
+
+
+class Stubborn(Node):
+    def propose(self, value):
+        self.decide(value if self.id else "mine")
+
+    def receive(self, sender, message):
+        pass
+
+
+class Elects(Stubborn):
+    def propose(self, value):
+        self.decide(self.id)
+
+
+class Strict(Elects):
+    properties = (Validity(),)
+
+
+def list_told(run, **options):
+    """Return the violations that a figure's captions name, checking that the others are quiet."""
+    payload = Figure(run, **options).payload
+    text = " ".join(moment["text"] for moment in payload["moments"][0][0])
+    violated = [each for each in get_main_scene(payload["entries"][0])["properties"] if each["violated"] is not None]
+    assert all(each["name"] not in text for each in violated if "quiet" in each)
+    return [each["name"] for each in violated if "quiet" not in each]
+
+
+@pytest.mark.parametrize(
+    ("protocol", "show", "told"),
+    [
+        (Elects, [], []),
+        (Elects, ["Agreement"], ["Agreement"]),
+        (Elects, [Validity()], ["Validity"]),
+        (Strict, [], ["Validity"]),
+        (Stubborn, [], ["Agreement"]),
+    ],
+)
+def test_simulation_tells_what_was_asked(protocol, show, told):
+    assert list_told(simulate(System(protocol, 2, {0: "red", 1: "blue"})), show=show) == told
+
+
+def test_counterexample_tells_only_its_own_property():
+    run = explore(System(Strict, 2, {0: "red", 1: "blue"}), properties=[Agreement()]).results["Agreement"].run
+    assert list_told(run) == list_told(run, show=["Validity"]) == ["Agreement"]
