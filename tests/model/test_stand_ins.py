@@ -1,11 +1,14 @@
 """Apart from its order, a set that a handler builds is the built-in one."""
 
+import marshal
 import pickle
 from collections import defaultdict
 from copy import copy, deepcopy
 from functools import cached_property, singledispatch
+from marshal import dumps
 
 import pytest
+import yaml
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -75,6 +78,9 @@ def ask_a_module_that_is_imported_late(votes):
     lambda votes: {KIND: True}[set] and repr(defaultdict(set)) == "defaultdict(<class 'set'>, {})",
     lambda votes: copy(set(votes)) == deepcopy(set(votes)) == pickle.loads(pickle.dumps(set(votes))) == {*votes},
     lambda votes: repr(Vote(set(votes))) == "Vote({'blue', 'red'})" and repr(frozenset("a")) == "frozenset({'a'})",
+    lambda votes: marshal.loads(marshal.dumps(set(votes))) == {*votes},
+    lambda votes: bool(dumps([frozenset(votes)])),
+    lambda votes: yaml.safe_load(yaml.safe_dump(set(votes))) == {*votes},
     lambda votes: {frozenset(votes): True}[frozenset(votes[::-1])],
 ])  # fmt: skip
 def test_set_is_still_itself(is_right):

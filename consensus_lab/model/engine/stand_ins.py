@@ -15,9 +15,9 @@ import builtins
 import operator
 import sys
 from collections import defaultdict
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterator
 from functools import partial
-from types import FrameType, FunctionType
+from types import BuiltinFunctionType, FrameType, FunctionType, ModuleType
 from typing import Any
 
 from consensus_lab.model.errors import ProtocolError
@@ -29,6 +29,7 @@ from consensus_lab.model.introspection.source import (
     list_keyed_calls,
     list_strings,
     list_uncalled_globals,
+    read_global,
 )
 from consensus_lab.model.messages import ENVELOPE_HINT, Envelope
 from consensus_lab.model.values.new_sets import NewFrozenSet, NewSet, adopt, with_adopted_result
@@ -38,6 +39,7 @@ from consensus_lab.model.values.snapshots import BUILT_IN_DICTS
 ORIGINALS: dict[str, Any] = {"max": max, "min": min, "sorted": sorted}
 BUILT_IN_CLASSES = BUILT_IN_DICTS | {NewSet: set, SortedSet: set, NewFrozenSet: frozenset, SortedFrozenSet: frozenset}
 NAMING_OPERATIONS = ("LOAD_ATTR", "CONVERT_VALUE", "FORMAT_SIMPLE")  # as in ``type(x).__name__`` and ``f"{type(x)}"``
+TOLERANT_PACKAGES = sys.stdlib_module_names - {"marshal"} | {"consensus_lab", "consensus_book"}  # of a set's subclass
 
 _active_calls = 0  # how many calls need the functions' stand-ins now, in all threads
 _active_globals: dict[tuple[int, str], int] = defaultdict(int)  # the same for each class, by namespace and name
@@ -113,9 +115,9 @@ FUNCTIONS = {name: _FunctionStandIn(original) for name, original in ORIGINALS.it
 CLASSES = {original.__name__: _create_stand_in(original) for original in (set, frozenset, type)}
 
 
-def make_caller(functions: Collection[FunctionType]) -> Callable[..., Any]:
+def make_caller(functions: Collection[FunctionType], is_library: Callable[[str], bool]) -> Callable[..., Any]:
     """Return a function like `operator.call`, which provides the stand-ins that `functions` need during the call."""
-    names = _choose_names(functions)
+    names = _choose_names(functions, is_library)
     places = {}
     for function in functions:
         for name in names.intersection(CLASSES, list_globals(function.__code__)):
@@ -128,7 +130,7 @@ def make_caller(functions: Collection[FunctionType]) -> Callable[..., Any]:
     return call
 
 
-def _choose_names(functions: Collection[FunctionType]) -> set[str]:
+def _choose_names(functions: Collection[FunctionType], is_library: Callable[[str], bool]) -> set[str]:
     """Return the names that some code uses, and can't tell from their stand-ins."""
     codes = [function.__code__ for function in functions]
     names = {name for code in codes for name in list_keyed_calls(code) if name in FUNCTIONS}
@@ -136,13 +138,23 @@ def _choose_names(functions: Collection[FunctionType]) -> set[str]:
     if not names:
         return names
     imported = {package for code in codes for package in list_imported_packages(code)}
-    if imported - sys.stdlib_module_names - {"consensus_lab", "consensus_book"}:
-        names -= {"set", "frozenset"}  # The scan can't reach that module, whose real `type` would reveal them.
+    if {*imported, *filter(is_library, _iter_used_packages(functions))} - TOLERANT_PACKAGES:
+        names -= {"set", "frozenset"}  # The scan can't reach that code, which may test for the exact class.
     if "type" in names or any("__class__" in code.co_names for code in codes):
         # A class that is passed as a value may end up in ``type(x) is kind``. The real `type` would reveal the others.
         passed = {name for code in codes for name in list_uncalled_globals(code) if name in CLASSES}
         names -= CLASSES.keys() if "type" in passed else passed
     return names - {name for code in codes for name in list_identity_tests(code)}
+
+
+def _iter_used_packages(functions: Collection[FunctionType]) -> Iterator[str]:
+    """Yield the package of each module, function, class or other object that some code uses as a global."""
+    for function in functions:
+        for name in list_globals(function.__code__):
+            value = read_global(function.__globals__, name)
+            owner = value if issubclass(type(value), (type, FunctionType, BuiltinFunctionType)) else type(value)
+            module = value.__name__ if type(value) is ModuleType else owner.__module__
+            yield str(module).partition(".")[0]
 
 
 def _call_with_builtins(
