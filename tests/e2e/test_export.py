@@ -65,7 +65,23 @@ def test_names_and_values_stay_text(text, widget, page, tmp_path):
     stage.to_html(path)
     assert path.read_text(encoding="utf-8").count("</script>") == 2  # the payload and the bundles
     export_and_open(page, path, stage)
-    assert page.evaluate("window.injected") is None and page.title() == repr(stage)
+    assert page.evaluate("window.injected") is None and page.title() == text
+    expect(page.locator("h1, .cl-title")).to_have_text(text)
+
+
+@pytest.mark.parametrize(
+    ("sides", "title", "heading", "page_title"),
+    [
+        ("", "", ["MajorityVote"], "MajorityVote"),
+        ("A", "", ["A"], "A"),
+        ("AB", "", [], "A / B"),
+        ("AB", "Two votes", ["Two votes"], "Two votes"),
+    ],
+)
+def test_saved_figure_has_its_title(page, tmp_path, sides, title, heading, page_title):
+    Figure(dict.fromkeys(sides, SPLIT) or SPLIT, title).save(tmp_path / "run.html")
+    page.goto((tmp_path / "run.html").as_uri())
+    assert (page.locator("h1").all_inner_texts(), page.title()) == (heading, page_title)
 
 
 LIST_LOADED_FONTS = "[...document.fonts].filter(font => font.status === 'loaded').map(font => font.family)"
