@@ -143,7 +143,8 @@ def test_list_works_with_the_keyboard(stage):
     assert page.evaluate("document.activeElement.closest('.cl-box') !== null"), "the focus stays in the stage"
     page.locator(".node").nth(1).click()
     button = page.get_by_role("button", name="Crash", exact=True)
-    assert button.is_disabled() and button.get_attribute("title") == "None left: the limit is 1"
+    assert button.is_disabled()
+    expect(page.locator(".cl-inspector")).to_contain_text("No crash is left: this run allows 1.")
 
 
 def test_hovering_list_item_highlights_message(stage):

@@ -74,7 +74,7 @@ test("describeBranch names the fork point", () => {
   );
 });
 
-test("a link with budgets of zero is a fork of the run that lifts them", () => {
+test("a link with the system's own budgets is a fork of the run that lifts them", () => {
   const events = [
     ["timeout", 1],
     ["crash", 2],
@@ -85,7 +85,7 @@ test("a link with budgets of zero is a fork of the run that lifts them", () => {
   assert.equal(findClosestBranch(seeds, old).step, 1);
   assert.deepEqual(inheritChoices(seeds, old), {
     ...old,
-    system: { ...system, timeouts: 2 },
+    system,
     commands: [7],
   });
 

@@ -67,12 +67,12 @@ def get_event_kind(event: Event) -> EventKind:
 
 
 def list_lifted_budgets(run: Run) -> list[str]:
-    """Return the names of the budgets of zero that don't bind a run's reader. A crash-stop protocol has no restarts."""
+    """Return the names of the budgets that don't bind a run's reader. A crash-stop protocol has no restarts."""
     names = ["crashes", "timeouts"]
     is_durable = any(cls.durable for cls in run.system.classes if not cls.client)
-    if is_durable or any(isinstance(event, Restart) for event in run.events):
+    if is_durable or run.system.budgets.restarts or any(isinstance(event, Restart) for event in run.events):
         names.append("restarts")
-    return [name for name in names if getattr(run.system.budgets, name) == 0]
+    return names
 
 
 def tabulate_enabled_events(run: Run, start: int = 0, unlimited: Sequence[str] = ()) -> Moves | None:

@@ -46,10 +46,13 @@ def test_node_without_durable_fields_restarts_only_if_the_run_has_a_restart():
     assert "restart" not in get_scene(Figure(run.rewind(run.events.index(Restart(0)))))["next"]
 
 
-def test_positive_budget_stays():
-    scene = get_scene(Figure(Run(VOTE.replace(crashes=1), [Crash(0)])))
-    assert scene["budgets"]["crash"] == 1
-    assert {row.last for row in scene["next"]["crash"]} == {0}
+@pytest.mark.parametrize("show", [Figure, Stage])
+def test_spent_budgets_do_not_bind_the_reader(show):
+    widget = show(Run(VOTE.replace(crashes=1, restarts=1), [Crash(0)]))
+    scene = get_scene(widget)
+    for kind, node in ("crash", 1), ("restart", 0), ("restart", 1):
+        scene = send(widget, "extend", scene, at=len(scene["steps"]), event={"kind": kind, "node": node})
+    assert send(widget, "open", scene)["budgets"] == {"crash": None, "restart": None, "timeout": None}
 
 
 def test_report_keeps_its_budgets_but_its_counterexample_alone_does_not():

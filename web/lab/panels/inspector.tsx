@@ -28,8 +28,8 @@ interface Row {
 interface Action {
   label: string;
   move: EventRequest;
-  /** Whether the node or message is in the right state for it, whatever the budgets say. */
-  isPossible: boolean;
+  /** Why the node or message is in the wrong state for it, if so, whatever the budgets say. */
+  obstacle?: string;
 }
 
 /** What the inspector shows for a node or a message. */
@@ -80,17 +80,20 @@ function inspectNode(run: Run, k: number, node: number): Inspection {
   const before = run.states[Math.max(k - 1, 0)][node];
   const now = run.states[k][node];
   const isUp = now.state !== "crashed";
+  const forGood = isAllowed(run, "restart") ? "" : ", and nodes don’t restart in this run";
+  const ifDown = isUp ? undefined : `${run.names[node]} is down${forGood}.`;
+  const ifUp = isUp ? "Only a crashed node can restart." : undefined;
   const actions: Action[] = [
-    { label: "Crash", move: { kind: "crash", node }, isPossible: isUp },
-    { label: "Restart", move: { kind: "restart", node }, isPossible: !isUp },
+    { label: "Crash", move: { kind: "crash", node }, obstacle: ifDown },
+    { label: "Restart", move: { kind: "restart", node }, obstacle: ifUp },
   ];
   if (canPropose(run, node))
-    actions.push({ label: "Propose…", move: { kind: "propose", node }, isPossible: isUp });
+    actions.push({ label: "Propose…", move: { kind: "propose", node }, obstacle: ifDown });
   for (const name of describeTimers(now).keys())
     actions.push({
       label: `Fire ${name}`,
       move: { kind: "timeout", node, name },
-      isPossible: isUp,
+      obstacle: ifDown,
     });
   return {
     glyph: <NodeIcon shape={now.state} slot={run.slot(now.value)} size={18} />,
@@ -105,6 +108,10 @@ function inspectMessage(run: Run, k: number, msg: number): Inspection {
   const message = run.messages[msg];
   const isPending = isInFlight(message, k);
   const isReceiverUp = run.states[k][message.to].state !== "crashed";
+  const ifGone = isPending ? undefined : "This message isn’t in flight. Go to a step where it is.";
+  const ifDown = isReceiverUp
+    ? undefined
+    : `${run.names[message.to]} is down, so it can’t receive.`;
   function describeWhereabouts() {
     if (isPending) return isReceiverUp ? "in flight" : "waiting: receiver is down";
     if (k < message.sent) return "not sent yet";
@@ -120,13 +127,9 @@ function inspectMessage(run: Run, k: number, msg: number): Inspection {
       { name: "now", value: describeWhereabouts() },
     ],
     actions: [
-      {
-        label: "Deliver now",
-        move: { kind: "deliver", msg },
-        isPossible: isPending && isReceiverUp,
-      },
-      { label: "Drop", move: { kind: "drop", msg }, isPossible: isPending },
-      { label: "Duplicate", move: { kind: "duplicate", msg }, isPossible: isPending },
+      { label: "Deliver now", move: { kind: "deliver", msg }, obstacle: ifGone ?? ifDown },
+      { label: "Drop", move: { kind: "drop", msg }, obstacle: ifGone },
+      { label: "Duplicate", move: { kind: "duplicate", msg }, obstacle: ifGone },
     ],
   };
 }
@@ -138,6 +141,13 @@ function inspectMessage(run: Run, k: number, msg: number): Inspection {
 function isAllowed({ network, budgets = {} }: Run, kind: string) {
   if (kind === "propose" || kind === "deliver" || kind in budgets) return true;
   return network === "lossy" && (kind === "drop" || kind === "duplicate");
+}
+
+/** Return a sentence that says why an action is disabled after k steps, or "" if it isn't. */
+function explainDisabled(run: Run, k: number, { move: { kind }, obstacle }: Action) {
+  if (obstacle) return obstacle;
+  if (remainingBudget(run, k, kind) > 0) return "";
+  return `No ${kind} is left: this run allows ${run.budgets![kind]}.`;
 }
 
 interface Props {
@@ -189,6 +199,8 @@ export function Inspector(props: Props) {
 function Actions({ run, k, target, tasks, actions, onMove }: Props & { actions: Action[] }) {
   const ref = useKeptFocus();
   const [isProposing, setProposing] = useState(false);
+  const reasons = actions.map((action) => explainDisabled(run, k, action));
+  const explanation = [...new Set(reasons)].filter(Boolean).join(" ");
   function propose(value: string) {
     setProposing(false);
     onMove({ kind: "propose", node: target.node, value });
@@ -196,9 +208,8 @@ function Actions({ run, k, target, tasks, actions, onMove }: Props & { actions: 
   return (
     <div ref={ref}>
       <div class="cl-acts">
-        {actions.map(({ label, move, isPossible }) => {
-          const isExhausted = remainingBudget(run, k, move.kind) <= 0;
-          const isEnabled = isPossible && !isExhausted;
+        {actions.map(({ label, move }, i) => {
+          const isEnabled = !reasons[i];
           const opensForm = move.kind === "propose";
           function act() {
             if (!isEnabled) return;
@@ -209,7 +220,7 @@ function Actions({ run, k, target, tasks, actions, onMove }: Props & { actions: 
             <button
               key={label}
               data-act={move.kind}
-              title={isExhausted ? `None left: the limit is ${run.budgets?.[move.kind]}` : ""}
+              title={reasons[i]}
               aria-disabled={!isEnabled}
               aria-busy={tasks.isPending(getMoveKey(move)) || undefined}
               aria-expanded={opensForm ? isProposing : undefined}
@@ -220,6 +231,11 @@ function Actions({ run, k, target, tasks, actions, onMove }: Props & { actions: 
           );
         })}
       </div>
+      {explanation && (
+        <p class="cl-why-not">
+          <Text>{explanation}</Text>
+        </p>
+      )}
       {isProposing && <ProposalForm run={run} onPropose={propose} />}
     </div>
   );

@@ -60,7 +60,7 @@ interface Match {
 
 const isEqual = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
 
-/** The budgets that a figure lifts if they are zero. An older link still has the zeros. */
+/** The budgets that a figure lifts. An older link still has the system's own. */
 const BUDGETS = ["crashes", "restarts", "timeouts"] as const;
 
 function omitBudgets(run: RunJson) {
@@ -76,7 +76,7 @@ export function inheritChoices(seeds: Scene[][], run: RunJson): RunJson {
   const recorded = seeds.flat().find((scene) => hasSameSystem(scene.run, run))?.run;
   if (!recorded?.system || !run.system) return run;
   const system = { ...run.system };
-  for (const name of BUDGETS) if (system[name] === 0) system[name] = recorded.system[name];
+  for (const name of BUDGETS) if (recorded.system[name] === null) system[name] = null;
   return { ...run, system, commands: run.commands ?? recorded.commands };
 }
 
