@@ -130,19 +130,21 @@ export class Session {
   /** Add a scene that shares its first k steps with the current run, and switch to it. */
   addBranch(scene: Scene, k: number) {
     const { seed, branch } = this.location.value;
-    this.#setBranches(seed, [...this.branches.value, { ...scene, fork: { branch, step: k } }]);
+    this.#append(seed, { ...scene, fork: { branch, step: k } });
     this.switchBranch(this.branches.value.length - 1, k);
   }
   addSeed(scene: Scene) {
     const seed = this.seeds.value.length;
-    this.#setBranches(seed, [scene]);
+    this.#append(seed, scene);
     this.open({ seed, branch: 0 });
   }
 
-  #setBranches(seed: number, branches: Scene[]) {
-    indexScene(branches.at(-1)!); // Reject a malformed scene before anything shows it.
+  #append(seed: number, scene: Scene) {
+    indexScene(scene); // Reject a malformed scene before anything shows it.
+    // Python's reply knows only the run, and not whether the entry labels its nodes with IDs.
+    const [[{ ids }]] = this.entry.seeds;
     const seeds = [...this.seeds.value];
-    seeds[seed] = branches;
+    seeds[seed] = [...(seeds[seed] ?? []), { ...scene, ids }];
     this.seeds.value = seeds;
     this.#store?.write(seeds);
   }
