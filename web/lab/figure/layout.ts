@@ -1,4 +1,4 @@
-/* Decides where a figure lists its steps, and how tall its pictures are. Lengths are in pixels. */
+/* Decides where a figure lists its steps, and how tall its parts are. Lengths are in pixels. */
 
 import { clamp } from "../shared/values.ts";
 import type { FigurePayload } from "./payload.ts";
@@ -11,6 +11,9 @@ const BELOW: Room = { width: 620, windowHeight: 700 };
 const MAX_HEIGHT = { wide: 556, aboveList: 480, narrow: 680, stacked: 790 };
 /** A narrow figure shrinks to fit the window, but no further than this. */
 const MIN_NARROW_HEIGHT = 610;
+/** The most that a caption takes from the pictures. A longer one makes the figure taller. */
+const MAX_CAPTION_SHARE = 117;
+const CAPTION_PADDING = 7; // as in figure.css, plus its border
 const LINK_LABEL_HEIGHT = 29; // as in hosts/links.css, plus the figure's borders
 const EXPERIMENT_HEIGHT = { wide: 80, narrow: 135 }; // left for the sliders and the outcome
 
@@ -30,20 +33,29 @@ export function placeList({ entries, outcome }: FigurePayload, room: Room): List
   return fitsBelow ? "below" : null;
 }
 
-/** Return the height that each pane may take up, above a footer of the given height. */
+/** Return the height that each pane may take up, above a footer whose parts have these heights. */
 export function getPaneHeight(
   payload: FigurePayload,
   room: Room,
   listPlace: ListPlace,
-  footerHeight: number,
+  footer: { caption: number; controls: number },
 ) {
   const isNarrow = room.width + 2 < NARROW_WIDTH; // The border is a pixel wide.
   const rows = isNarrow ? payload.entries.length : 1; // In a narrow figure, the panes are stacked.
   let maxHeight = listPlace === "below" ? MAX_HEIGHT.aboveList : MAX_HEIGHT.wide;
   if (isNarrow) maxHeight = getNarrowHeight(payload, room);
-  let reserved = footerHeight;
+  let reserved = Math.min(footer.caption, MAX_CAPTION_SHARE) + footer.controls;
   if (payload.outcome) reserved += isNarrow ? EXPERIMENT_HEIGHT.narrow : EXPERIMENT_HEIGHT.wide;
   return Math.floor(((payload.height ?? maxHeight) - reserved) / rows);
+}
+
+/**
+ * Return the height beyond which a narrow figure's caption scrolls. In a short window, it gets only
+ * what the figure's other parts leave, so that the picture and Next stay in view together.
+ */
+export function getCaptionRoom({ windowHeight }: Room, otherHeight: number) {
+  if (windowHeight >= BELOW.windowHeight) return windowHeight;
+  return windowHeight - LINK_LABEL_HEIGHT - CAPTION_PADDING - otherHeight;
 }
 
 function getNarrowHeight(payload: FigurePayload, { windowHeight }: Room) {
