@@ -10,7 +10,17 @@ from consensus_lab.protocols import Raft
 from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.widgets import Figure, Stage
 from tests.book.moves import read_figures
-from tests.e2e.figures import MEASURE_OVERLAP, MOMENTS, SPLIT, VOTE, assert_fits, build_figures, every_screen, seek
+from tests.e2e.figures import (
+    LONG_CAPTION,
+    MEASURE_OVERLAP,
+    MOMENTS,
+    SPLIT,
+    VOTE,
+    assert_fits,
+    build_figures,
+    every_screen,
+    seek,
+)
 from tests.e2e.sharing import expect_step, go_to, list_branches, open_tab, press
 
 FAILING_PYTHON = "async () => { throw Object.assign(new Error('No Python.'), { again: true }); }"
@@ -144,6 +154,53 @@ def test_each_move_is_shown_and_keeps_the_earlier_ones(show):
         crash(page, node)
         expect(caption(page)).to_contain_text(f"{name} crashes")
         expect(page.locator(".node[data-state=crashed]")).to_have_count(node + 1)
+
+
+def test_reader_crashes_a_second_node_and_is_told_why_the_first_stays_down(show):
+    run = simulate(VOTE.replace(crashes=1), seed=5, faults=[(1.2, Crash(2))])
+    page = show(Figure(run), reduced_motion="reduce")
+    page.locator(".node[data-node='2']").click()
+    expect(page.locator(".cl-inspector")).to_contain_text("C is down, and nodes don’t restart in this run.")
+    press(page, "Close the inspector")
+    crash(page, 0)
+    expect(page.locator(".node[data-state=crashed]")).to_have_count(2)
+
+
+def test_narrated_branch_never_replaces_the_reader_s_run(show):
+    (figure,) = read_figures("00_intro").values()
+    page = show(build_figures()["ring"], payload=figure.payload, reduced_motion="reduce")
+    press(page, "Explore")
+    crash(page.locator(".cl-explorer"), 0)
+    expect(page.locator(".cl-explorer").get_by_role("button", name="Undo")).to_be_visible()
+    press(page, "Back to the text")
+    crash(page, 1)
+    expect(page.locator(".node[data-state=crashed]")).to_have_count(3)
+    press(page, "Back to the original run")
+    page.locator(".node[data-node='1']").click()
+    expect(caption(page)).to_have_text("Same vote, but this time B crashes instead.")
+
+
+@pytest.mark.parametrize(("moments", "chips"), [((), ["Validity"]), (MOMENTS, ["Validity", "Termination"])])
+def test_violation_has_a_second_badge_only_in_a_narrated_figure(show, moments, chips):
+    page = show(Figure(SPLIT, moments=moments, show=["Validity", "Termination"]), reduced_motion="reduce")
+    expect(page.locator(".cl-picture").get_by_text("Stuck forever")).to_be_visible()
+    expect(page.locator(".cl-chip:visible b")).to_have_text(chips)
+    seek(page, 0)
+    expect(page.locator(".cl-chip:visible")).to_have_count(2)
+
+
+@pytest.mark.parametrize(("width", "height", "repeats"), [(900, 900, 5), (700, 900, 9), (390, 844, 3), (390, 664, 1)])
+def test_long_last_caption_is_wholly_visible(show, width, height, repeats):
+    moments = [("start", LONG_CAPTION), ("end", LONG_CAPTION * repeats + LONG_CAPTION[:80])]
+    figure = Figure(simulate(VOTE.replace(n=2, proposals={0: "red"})), moments=moments)
+    page = show(figure, width=width, height=height, reduced_motion="reduce")
+    page.wait_for_function("""() => {
+        const step = document.querySelector("[aria-current=step]");
+        const caption = document.querySelector(".cl-narration > [aria-live]");
+        if (!step) return caption.scrollHeight <= caption.clientHeight;
+        const [inner, outer] = [step, step.closest("ol")].map(part => part.getBoundingClientRect());
+        return inner.top >= outer.top && inner.bottom <= outer.bottom;
+    }""")
 
 
 def test_move_that_was_made_in_explore_plays_on_in_the_figure(show):

@@ -61,6 +61,13 @@ const scene = {
 };
 const run = indexScene(scene);
 
+test("a quiet violation is only a verdict", () => {
+  const properties = scene.properties.map((property) => ({ ...property, quiet: true }));
+  const quiet = indexScene({ ...scene, properties });
+  assert.deepEqual([run.violations.length, run.conflicts.length], [1, 1]);
+  assert.deepEqual([quiet.violations, quiet.conflicts, quiet.properties], [[], [], properties]);
+});
+
 test("indexScene carries unchanged fields forward", () => {
   assert.equal(run.states.length, 6);
   assert.deepEqual(

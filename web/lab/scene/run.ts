@@ -30,7 +30,7 @@ export interface Run extends Omit<Scene, "messages" | "valency">, StepTimes {
   /** The outcomes that are still possible after k steps, if known. */
   valency: (string[] | null)[];
   messages: Message[];
-  /** The violated properties, earliest first. */
+  /** The violated properties that the run is about, earliest first. */
   violations: Violation[];
   /** The violations that are between particular nodes. */
   conflicts: Violation[];
@@ -84,8 +84,9 @@ export function indexScene(scene: Scene, times: StepTimes = buildTimeline(scene.
   };
 }
 
-const isViolation = (property: PropertyStatus): property is Violation =>
-  isPresent(property.violated);
+/** Return whether a property is violated, and the run is about that. */
+export const isViolation = (property: PropertyStatus): property is Violation =>
+  isPresent(property.violated) && !property.quiet;
 
 /** Apply a step's changed fields to a node's fields. */
 const mergeFields = (fields: Field[], changed: Field[]): Field[] => [

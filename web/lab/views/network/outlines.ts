@@ -43,6 +43,8 @@ interface ShapedOutline extends Outline {
   /** The box around its members. */
   bounds?: Box;
   shape?: Child;
+  /** The line that joins two nodes in conflict. */
+  line?: Element;
   /** The best place for its label. */
   anchor?: Point;
 }
@@ -68,7 +70,8 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
   const boxes: Box[] = [];
   for (const outline of outlines) {
     const style = getStyle(run, outline);
-    if (outline.shape) behind.push(g(style, outline.shape));
+    const shape = g(style, outline.shape);
+    if (outline.shape) behind.push(shape);
     const column = columns.get(outline);
     if (!column) continue;
 
@@ -82,10 +85,12 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
     inFront.push(g(style, attrs({ transform: translate(box.x, box.y) }), label.el));
     boxes.push(box);
 
-    // If a violation's label has to leave its line, its symbol stays there.
-    const { sign, anchor } = outline;
-    const hasLine = outline.kind === "violation" && outline.bounds && !board.table;
-    if (hasLine && sign && anchor && !isAtAnchor) {
+    // If a violation's label has to leave its line, its symbol stays there. A bare line would look
+    // like a message, so a picture with one badge does without both.
+    const { sign, anchor, line } = outline;
+    if (!line || (context.hasOneBadge && !isAtAnchor)) continue;
+    shape.prepend(line);
+    if (sign && anchor && !isAtAnchor) {
       const position = attrs({ transform: translate(anchor.x, anchor.y) });
       inFront.push(g(position, signDisc(sign, SIGN_RADIUS)));
       boxes.push(square(anchor, SIGN_BOX_SIZE));
@@ -109,10 +114,10 @@ function addShape(outline: Outline, board: Board, k: number): ShapedOutline {
   }
   if (outline.kind === "violation") {
     const [first, second] = nodes;
-    const line = getCenterLine(board, first, second);
-    const rings = members.map((member) => drawFrame("ring", member, 0, board.radius));
-    const shape = [path("edge", curveToPath(line)), rings];
-    return { ...outline, bounds, anchor: pointAt(line, 0.5), shape };
+    const curve = getCenterLine(board, first, second);
+    const shape = members.map((member) => drawFrame("ring", member, 0, board.radius));
+    const line = path("edge", curveToPath(curve));
+    return { ...outline, bounds, anchor: pointAt(curve, 0.5), shape, line };
   }
   const bottom = bounds.y + bounds.height / 2;
   const lowestMembers = members.filter(({ y, height }) => y + height > bottom);
