@@ -1,8 +1,9 @@
 /* The sentence under a picture. */
 
 import type { ComponentChildren } from "preact";
-import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { useLayoutEffect, useMemo } from "preact/hooks";
 import { clip } from "../shared/text.ts";
+import { useSize } from "../ui/hooks.ts";
 import { LiveRegion } from "../ui/live_region.tsx";
 import { Text } from "../ui/text.tsx";
 
@@ -26,14 +27,14 @@ export function Caption({ text, texts, isPlaying, children }: Props) {
     () => texts.toSorted((a, b) => b.length - a.length).slice(0, PLACEHOLDERS),
     [texts],
   );
-  const ref = useRef<HTMLDivElement>(null);
+  const { ref, height } = useSize();
   // A caption that scrolls starts at its top, and is a tab stop so that the keyboard can scroll it.
   useLayoutEffect(() => {
     const element = ref.current!;
     element.scrollTop = 0;
     if (element.scrollHeight > element.clientHeight) element.tabIndex = 0;
     else if (element.hasAttribute("tabindex")) element.tabIndex = -1;
-  }, [text]);
+  }, [text, height]);
   return (
     <div class="cl-narration cl-stack">
       <LiveRegion ref={ref} isMuted={isPlaying}>
