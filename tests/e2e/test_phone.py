@@ -152,12 +152,13 @@ def test_check_shows_its_verdict_picture_and_caption(open_page, screen):
     expect(exercise.locator(".cl-narration > [aria-live]")).to_contain_text(" It ")  # Only a full caption has that.
 
 
-def test_long_caption_of_a_counterexample_scrolls(show):
+def test_long_caption_scrolls_in_a_window_without_room_for_it(show):
     run = SCENARIOS[VotesBlindly](with_history(VotesBlindly))
-    page = show(Figure(run), **SMALL_PHONE, reduced_motion="reduce")
+    window = SMALL_PHONE | {"height": 520}
+    page = show(Figure(run), **window, reduced_motion="reduce")
     caption = page.locator(".cl-narration > [aria-live]")
     expect(caption).to_contain_text("cancels its timer")
-    assert page.locator(".cl-fig").bounding_box()["height"] <= SMALL_PHONE["height"]
+    page.wait_for_function("document.querySelector('.cl-fig').offsetHeight <= innerHeight")
     for _ in range(2):
         expect(caption).to_have_attribute("tabindex", "0")
         expect(caption).to_have_js_property("scrollTop", 0)

@@ -127,7 +127,8 @@ def test_inspector_leaves_the_tabs_uncovered(show):
         page.keyboard.press("Escape")
 
 
-def test_list_works_with_the_keyboard(stage):
+def test_list_works_with_the_keyboard(stage, monkeypatch):
+    monkeypatch.setattr("consensus_lab.viz.scene.build.list_lifted_budgets", lambda run: [])  # as in a report
     page = stage(step=4, tab="What if")
     page.keyboard.press("Tab")
     expect(page.locator(".msg.hovered")).to_have_attribute("data-m", page.locator(":focus").get_attribute("data-m"))
