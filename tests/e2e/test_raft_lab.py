@@ -328,7 +328,7 @@ def test_known_failure_plays_for_each_choice_of_rule(open_lab):
         press(page, "More…")
         press(page, "Show a known failure")
         page.get_by_label("Timeline").press("End")
-        page.locator(".cl-chip.violated:visible").first.wait_for()
+        page.locator(".cl-fig .outline.violation:visible").first.wait_for()
         press(page, "Back to the playground")
         page.locator("dialog").wait_for(state="detached")
         assert page.locator(".node").count() == 5
