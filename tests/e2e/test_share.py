@@ -127,7 +127,8 @@ def test_inspector_leaves_the_tabs_uncovered(show):
         page.keyboard.press("Escape")
 
 
-def test_list_works_with_the_keyboard(stage):
+def test_list_works_with_the_keyboard(stage, monkeypatch):
+    monkeypatch.setattr("consensus_lab.viz.scene.build.list_lifted_budgets", lambda run: [])  # as in a report
     page = stage(step=4, tab="What if")
     page.keyboard.press("Tab")
     expect(page.locator(".msg.hovered")).to_have_attribute("data-m", page.locator(":focus").get_attribute("data-m"))
@@ -143,7 +144,8 @@ def test_list_works_with_the_keyboard(stage):
     assert page.evaluate("document.activeElement.closest('.cl-box') !== null"), "the focus stays in the stage"
     page.locator(".node").nth(1).click()
     button = page.get_by_role("button", name="Crash", exact=True)
-    assert button.is_disabled() and button.get_attribute("title") == "None left: the limit is 1"
+    assert button.is_disabled()
+    expect(page.locator(".cl-inspector")).to_contain_text("No crash is left: this run allows 1.")
 
 
 def test_hovering_list_item_highlights_message(stage):
