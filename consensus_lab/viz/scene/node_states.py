@@ -1,26 +1,22 @@
 """Describe each node at each step for a scene: its shape, color, status, timers and printed fields.
 
 A scene has the full state of every node only at step 0. After that, a step has the new state of the node that it
-changed, with only the fields that changed. This module also picks the few fields that a node's card shows by default.
+changed, with only the fields that changed.
 """
 
 from collections import deque
-from collections.abc import Iterable
 
 from consensus_lab.model.events import Timeout
 from consensus_lab.model.lifetimes import TimerRecord
-from consensus_lab.model.node import Node
 from consensus_lab.model.run import Run
-from consensus_lab.model.values.snapshots import strict_equal
 from consensus_lab.model.values.text import show
 from consensus_lab.viz.scene.appearance import can_decide
 from consensus_lab.viz.scene.logs import has_log
 from consensus_lab.viz.scene.printing.chips import to_text
 from consensus_lab.viz.scene.printing.phrases import get_field_verbs
-from consensus_lab.viz.scene.types import Field, NodeExtras, NodeShape, NodeState, Step, Timer
+from consensus_lab.viz.scene.types import Field, NodeExtras, NodeShape, NodeState, Timer
 from consensus_lab.viz.scene.view_model import RunViewModel
 
-MAX_CARD_FIELDS = 4
 TIME_TOLERANCE = 1e-6  # times closer than this are equal
 
 
@@ -135,35 +131,3 @@ def _find_deadline(run: Run, timer: TimerRecord) -> float | None:
     is_late = end_time > timer.due + TIME_TOLERANCE
     is_early = has_fired and end_time < timer.due - TIME_TOLERANCE
     return None if is_late or is_early else round(timer.due, 3)
-
-
-def select_card_fields(view_model: RunViewModel, steps: Iterable[Step]) -> list[list[str]]:
-    """Return the fields on each node's card: its class's ``card_fields``, or else the first few that change."""
-    classes = view_model.system.classes
-    changed: dict[type[Node], set[str]] = {cls: set() for cls in classes}
-    for step in steps:
-        for state in step.get("set", {}).values():
-            changed[classes[step["node"]]].update(field.name for field in state["fields"])
-
-    shown = []
-    for node, cls in enumerate(classes):
-        names = view_model.get_card_fields(node)
-        if names is None:
-            names = _list_telling_fields(view_model, cls, changed[cls])[:MAX_CARD_FIELDS]
-        shown.append(names)
-    return shown
-
-
-def _list_telling_fields(view_model: RunViewModel, cls: type[Node], changed: set[str]) -> list[str]:
-    """List the fields of a class that change, apart from the role, which the status shows.
-
-    Nodes that don't decide also show the constants that tell them apart, such as the IDs that they elect.
-    """
-    names = [name for name in view_model.defaults[cls] if name in changed and name != "role"]
-    if cls.decides:
-        return names
-    peers = [view_model.get_fields(0, node) for node, other in enumerate(view_model.system.classes) if other is cls]
-    for name in view_model.defaults[cls]:
-        if name not in changed and not all(strict_equal(peer[name], peers[0][name]) for peer in peers):
-            names.append(name)
-    return names
