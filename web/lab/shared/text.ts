@@ -2,9 +2,9 @@
  * Measures and formats text. SVG doesn't wrap or truncate text, so views lay it out with a `Ruler`.
  */
 
-// In characters.
-const MAX_TEXT_LENGTH = 2000;
-const MAX_LINE_LENGTH = 200;
+import { cut } from "./fitting.ts";
+
+const MAX_TEXT_LENGTH = 2000; // in characters
 
 export type Ruler = ReturnType<typeof createRuler>;
 
@@ -16,6 +16,7 @@ export const loadFonts = () =>
 export function createRuler(family: string) {
   const context = document.createElement("canvas").getContext("2d")!;
   context.textRendering = "geometricPrecision"; // as in ui/base.css
+  context.letterSpacing = "0.0001px"; // Any spacing turns off ligatures, as ui/base.css does.
   const widths = new Map<string, number>();
   let currentFont = "";
 
@@ -33,23 +34,17 @@ export function createRuler(family: string) {
     return widths.get(key)!;
   }
 
+  /** Return a test of whether a text fits a width. */
+  const within = (maxWidth: number, size: number, weight?: number) => (text: string) =>
+    width(text, size, weight) <= maxWidth;
+
   /** Shorten a text with an ellipsis until it fits a width, but keep at least one character. */
   function truncate(text: string, maxWidth: number, size: number, weight?: number) {
-    if (width(text, size, weight) <= maxWidth) return text;
-    const characters = [...text.slice(0, MAX_LINE_LENGTH)];
-    const take = (count: number) => characters.slice(0, count).join("");
-    // Bisect for the most characters that fit.
-    let low = 1;
-    let high = characters.length;
-    while (low < high) {
-      const middle = Math.ceil((low + high) / 2);
-      if (width(`${take(middle)}…`, size, weight) <= maxWidth) low = middle;
-      else high = middle - 1;
-    }
-    return `${take(low).trimEnd()}…`;
+    const fits = within(maxWidth, size, weight);
+    return fits(text) ? text : cut(text, fits);
   }
 
-  return { width, truncate };
+  return { width, within, truncate };
 }
 
 /** Cut off a text that no one would read. A run's values can be long enough to stall the layout. */

@@ -27,6 +27,15 @@ export const listDistinctStates = (run: Run, node: number) => [
   ...new Set(run.states.map((states) => states[node])),
 ];
 
+export const ID_FONT_SIZE = 12; // as in glyphs.css
+
+/** Return the words for a node's ID, or "" if the run doesn't show IDs. */
+export const formatId = ({ ids }: Pick<Run, "ids">, node: number) => (ids ? `id ${node}` : "");
+
+/** Return the width that a node's ID takes after its name. */
+export const measureId = ({ run, ruler }: Pick<Context, "run" | "ruler">, node: number) =>
+  run.ids ? Math.ceil(ruler.width(formatId(run, node), ID_FONT_SIZE)) + 6 : 0;
+
 /** Return the words that a key moment attaches to a node. */
 export function getTag({ tags }: Focus, node: number) {
   for (const [tagged, text] of tags ?? []) if (tagged === node) return text;

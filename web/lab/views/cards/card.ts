@@ -7,12 +7,13 @@
 
 import { chipsText } from "../../scene/chips.ts";
 import type { Focus, NodeState, Step } from "../../scene/types.ts";
-import { classes } from "../../shared/values.ts";
+import { clamp, classes } from "../../shared/values.ts";
 import type { Box } from "../boxes.ts";
 import { createCache } from "../cache.ts";
 import { CHIP_HEIGHT, drawChips, LINE_HEIGHT } from "../chips.ts";
 import {
   describeNode,
+  formatId,
   getField,
   getTag,
   isFieldNamed,
@@ -22,11 +23,12 @@ import {
 import { attrs, g, svg, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
 import {
-  getBadgeWidth,
+  fitBadge,
+  fitFieldName,
   getGutter,
   getIndent,
   getStatus,
-  HEADER_HEIGHT,
+  isOnDisk,
   layOutHeader,
   PADDING,
   type CardSize,
@@ -44,18 +46,20 @@ export class Card {
   readonly #context: Context;
   readonly #node: number;
   readonly #size: CardSize;
+  readonly #roomAbove: number;
   /** The parts that change from step to step. */
   readonly #content = g();
   readonly #cacheContent = createCache();
 
-  constructor(context: Context, node: number, box: Box & CardSize) {
+  constructor(context: Context, node: number, box: Box & CardSize, roomAbove = 0) {
+    this.#roomAbove = roomAbove;
     this.#context = context;
     this.#node = node;
     this.#size = box;
-    const { x, y, width, height, rows } = box;
-    const headerHeight = rows.length ? HEADER_HEIGHT - 2 : HEADER_HEIGHT;
-    const badgeWidth = getBadgeWidth(context, node);
-    const name = context.ruler.truncate(context.run.names[node], 80, 15, 650);
+    const { x, y, width, height, rows, fields } = box;
+    const headerHeight = rows.length ? box.headerHeight - 2 : box.headerHeight;
+    const { name, width: badgeWidth } = fitBadge(context, node, width);
+    const id = formatId(context.run, node);
     this.el = g(
       nodeButton(node),
       attrs({ transform: translate(x - width / 2, y - height / 2) }),
@@ -63,7 +67,9 @@ export class Card {
       svg("rect.card-header", attrs({ width, height: headerHeight, rx: CORNER_RADIUS })),
       svg("rect.card-badge", attrs({ x: 8, y: 6, width: badgeWidth, height: 26, rx: 13 })),
       svg("text.card-name", attrs({ x: 8 + badgeWidth / 2, y: 24.3 }), name),
+      id ? svg("text.node-id", attrs({ x: badgeWidth + 13, y: 23.5 }), id) : null,
       this.#content,
+      fields.note ? svg("text.more", attrs({ x: PADDING, y: height - 10 }), fields.note) : null,
     );
   }
 
@@ -71,11 +77,12 @@ export class Card {
   showStep(k: number, focus: Focus) {
     const context = this.#context;
     const node = this.#node;
-    const { rows } = this.#size;
+    const { rows, fields } = this.#size;
+    const names = fields.getNames(k);
     const state = context.run.states[k][node];
     const { step, before } = this.#findLatestStep(k, focus);
 
-    const rowClasses = rows.map(({ name }) => {
+    const rowClasses = names.map((name) => {
       const hasChanged = printField(before, name) !== printField(state, name);
       const isRead = step?.read?.includes(name) || isFieldNamed(focus.fields, node, name);
       return classes(hasChanged && "changed", isRead && "read");
@@ -83,11 +90,11 @@ export class Card {
     const hasNewStatus = getStatus(context, node, before) !== getStatus(context, node, state);
     const tag = getTag(focus, node) ?? describeEvent(step);
 
-    this.#describe(state, focus);
-    this.#cacheContent([state, hasNewStatus, tag, ...rowClasses], () => {
+    this.#describe(state, names, focus);
+    this.#cacheContent([state, names, hasNewStatus, tag, ...rowClasses], () => {
       this.#content.replaceChildren(
         this.#drawHeader(state, hasNewStatus),
-        ...rows.map((row, i) => this.#drawRow(state, row, rowClasses[i])),
+        ...rows.map((row, i) => this.#drawRow(state, names[i], row, rowClasses[i])),
       );
       if (tag) this.#content.append(this.#drawTag(tag));
     });
@@ -111,10 +118,11 @@ export class Card {
   }
 
   /** Set the attributes that the stylesheet and screen readers use. */
-  #describe(state: NodeState, focus: Focus) {
+  #describe(state: NodeState, names: string[], focus: Focus) {
     const { run } = this.#context;
     const node = this.#node;
-    const values = this.#size.rows.map(({ name }) => `${name}: ${printField(state, name)}`);
+    const values = names.map((name) => `${name}: ${printField(state, name)}`);
+    if (this.#size.fields.note) values.push(this.#size.fields.note);
     updateAttributes(this.el, {
       class: classes(
         "node card-node",
@@ -130,31 +138,33 @@ export class Card {
   #drawHeader(state: NodeState, hasNewStatus: boolean) {
     const context = this.#context;
     const { width } = this.#size;
-    const header = layOutHeader(context, this.#node, state);
-    const status = drawChips(context, header.status, width - header.takenWidth);
+    const header = layOutHeader(context, this.#node, state, width);
+    const status = drawChips(context, header.status, header.room);
     const statusClass = classes("card-status", hasNewStatus && "changed");
-    const statusLeft = getBadgeWidth(context, this.#node) + 13;
+    const top = header.top + 9;
     const term = drawChips(context, header.term);
     const termLeft = width - 9 - term.width;
     return g(
-      g(attrs({ class: statusClass, transform: translate(statusLeft, 9) }), status.el),
-      svg("g.card-status", attrs({ transform: translate(termLeft, 9) }), term.el),
+      g(attrs({ class: statusClass, transform: translate(header.left, top) }), status.el),
+      svg("g.card-status", attrs({ transform: translate(termLeft, top) }), term.el),
     );
   }
 
-  #drawRow(state: NodeState, { name, top, height, isOnDisk }: Row, rowClass: string) {
+  #drawRow(state: NodeState, name: string, { top, height }: Row, rowClass: string) {
     const { width } = this.#size;
     const isErased = this.#isErased(state, name);
     const value = isErased ? [{ word: "erased" }] : getField(state, name);
     const gutter = getGutter(this.#context, this.#node);
-    const options = { indent: getIndent(name, gutter), alignRight: true };
+    const label = fitFieldName(this.#context, this.#node, name, width);
+    const options = { indent: getIndent(label, gutter), alignRight: true };
     const chips = drawChips(this.#context, value, width - 2 * PADDING, options);
     const className = classes("field", rowClass, isErased && "erased");
     return g(
       attrs({ class: className, "data-field": name, transform: translate(0, top) }),
       svg("rect", attrs({ x: 5, width: width - 10, height, rx: 6 })),
-      svg("text.field-name", attrs({ x: PADDING + gutter, y: 17 }), name),
-      isOnDisk && g(attrs({ transform: translate(PADDING + 1, 12.5) }), drawDisk()),
+      svg("text.field-name", attrs({ x: PADDING + gutter, y: 17 }), label),
+      isOnDisk(this.#context, this.#node, name) &&
+        g(attrs({ transform: translate(PADDING + 1, 12.5) }), drawDisk()),
       g(attrs({ transform: translate(PADDING, (LINE_HEIGHT + 1 - CHIP_HEIGHT) / 2) }), chips.el),
     );
   }
@@ -173,9 +183,11 @@ export class Card {
     const { width } = this.#size;
     const text = ruler.truncate(tag, Math.max(width - 20, MIN_TAG_ROOM), 12, 650);
     const tagWidth = ruler.width(text, 12, 650) + 18;
+    // A tag that is wider than its card rises clear of what is beside the card, if it can.
+    const rise = tagWidth > width ? clamp(this.#roomAbove - 1, 13, 19) : 13;
     return svg(
       "g.card-event",
-      attrs({ transform: translate(Math.max(0, width - 6 - tagWidth), -13) }),
+      attrs({ transform: translate(Math.max(0, width - 6 - tagWidth), -rise) }),
       svg("rect", attrs({ width: tagWidth, height: 18, rx: 9 })),
       svg("text", attrs({ x: 9, y: 13.2 }), text),
     );

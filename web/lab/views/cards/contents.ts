@@ -1,17 +1,18 @@
 /*
  * Decides what a node's card says, and how large it must be.
  *
- * A card has a header, with the node's name on a badge, its status and its term, and then a row
- * for each field. It is measured in every state that the node is ever in, so that it keeps its
+ * A card has a header, with the node's name on a badge, its ID, its status and its term, and then
+ * rows of fields. It is measured in every state that the node is ever in, so that it keeps its
  * size throughout the run. All lengths are in pixels.
  */
 
 import { chipsText } from "../../scene/chips.ts";
 import type { Chips, NodeState } from "../../scene/types.ts";
-import { clamp } from "../../shared/values.ts";
+import { shortenNames } from "../../shared/fitting.ts";
 import type { Size } from "../boxes.ts";
 import { LINE_HEIGHT, measureChips, wrapChips } from "../chips.ts";
-import { addMachineState, getField, listDistinctStates } from "../nodes.ts";
+import { fixRows, getCandidates, listReadFields, shareRows, type FieldRows } from "../fields.ts";
+import { addMachineState, getField, listDistinctStates, measureId } from "../nodes.ts";
 import { NARROW_WIDTH, type Context } from "../view.ts";
 
 export const PADDING = 11;
@@ -21,20 +22,25 @@ const BOTTOM_PADDING = 5;
 const DISK_GUTTER = 10; // The sign also takes some of the padding.
 const NAME_CHARACTER_WIDTH = 7.6; // of the monospaced font in cards.css
 
-/** The place of a field on its card. */
+const BADGE = { minWidth: 26, padding: 14 };
+const NOTE_HEIGHT = 18;
+/** How many lines the fields may take, if no one has chosen them. */
+export const FIELD_LINES = { least: 5, most: 8 };
+
+/** The place of a row of a card. */
 export interface Row {
-  name: string;
   top: number;
   height: number;
-  isOnDisk: boolean;
 }
 
 export interface CardSize extends Size {
+  headerHeight: number;
   rows: Row[];
+  fields: FieldRows;
 }
 
 /** Return whether to mark a field as durable, which matters only with a crash or a restart to come. */
-function isOnDisk({ run, isGame }: Context, node: number, name: string) {
+export function isOnDisk({ run, isGame }: Context, node: number, name: string) {
   const mayCrash = run.hasCrashes || !!(isGame && run.budgets?.restart);
   return mayCrash && run.durable[node].includes(name);
 }
@@ -47,8 +53,23 @@ export const getGutter = (context: Context, node: number) =>
 export const getIndent = (name: string, gutter: number) =>
   gutter + name.length * NAME_CHARACTER_WIDTH + 6;
 
-export const getBadgeWidth = ({ run, ruler }: Context, node: number) =>
-  clamp(ruler.width(run.names[node], 15, 650) + 14, 26, 92);
+/** Return a field's name as it is written on a card of some width. */
+export function fitFieldName(context: Context, node: number, name: string, width: number) {
+  const gutter = getGutter(context, node);
+  const fits = (text: string) => gutter + text.length * NAME_CHARACTER_WIDTH <= width - 2 * PADDING;
+  if (fits(name)) return name;
+  const names = listFields(context, node);
+  return shortenNames(names, fits)[names.indexOf(name)];
+}
+
+/** Return the name on the badge of a card of some width, and the badge's own width. */
+export function fitBadge(context: Context, node: number, width: number) {
+  const { run, ruler } = context;
+  const room = width - 16 - BADGE.padding - measureId(context, node);
+  const fits = ruler.within(room, 15, 650);
+  const name = fits(run.names[node]) ? run.names[node] : shortenNames(run.names, fits)[node];
+  return { name, width: Math.max(ruler.width(name, 15, 650) + BADGE.padding, BADGE.minWidth) };
+}
 
 /**
  * Return the words in a card's header, which may be none. Unlike the ring, a card doesn't show a
@@ -64,16 +85,32 @@ export function getStatus({ run, roles, isBrief }: Context, node: number, state:
   return run.clients?.includes(node) ? "client" : "";
 }
 
-/** Return the chips in a card's header, and the width that everything but the status takes. */
-export function layOutHeader(context: Context, node: number, state: NodeState) {
+/**
+ * Lay out the header of a card of some width. The status and the term follow the name, or else go
+ * under it, if a long name or an ID leaves no room for a word.
+ */
+export function layOutHeader(context: Context, node: number, state: NodeState, width = Infinity) {
+  const { ruler } = context;
   const words = getStatus(context, node, state);
   // Split a status such as "decided red", so that the value becomes a chip in its own color.
   const decision = words.match(/^decided (?<value>.*)/s)?.groups?.value;
   const status: Chips =
     decision === undefined ? [{ word: words }] : [{ word: "decided" }, decision];
   const term = getTermChips(context, node, state);
-  const termWidth = term.length ? measureChips(context.ruler, term) + 8 : 0;
-  return { status, term, takenWidth: getBadgeWidth(context, node) + HEADER_SPACING + termWidth };
+  const termWidth = term.length ? measureChips(ruler, term) + 8 : 0;
+  const nameWidth = fitBadge(context, node, width).width + measureId(context, node);
+  const roomBeside = width - nameWidth - HEADER_SPACING - termWidth;
+  const isCrowdedOut = nameWidth > BADGE.minWidth && (!!words || term.length > 0);
+  const isBelow = isCrowdedOut && status.some((chip) => measureChips(ruler, [chip]) > roomBeside);
+  const room = isBelow ? width - HEADER_SPACING - termWidth : Math.max(roomBeside, 2);
+  return {
+    status,
+    term,
+    room,
+    left: isBelow ? PADDING : nameWidth + 13,
+    top: isBelow ? LINE_HEIGHT : 0,
+    naturalWidth: nameWidth + HEADER_SPACING + termWidth + measureChips(ruler, status) + 2,
+  };
 }
 
 /** Return the header's words for a node's term, unless the term has a row of its own. */
@@ -83,23 +120,29 @@ function getTermChips(context: Context, node: number, state: NodeState): Chips {
   return getField(state, "current_term").map((term) => ({ word: prefix + term }));
 }
 
-/** Return the names of the fields that get a row. The role doesn't, since it is in the header. */
+/** Return the fields that may get a row. The role doesn't, since it is in the header. */
 function listFields(context: Context, node: number) {
   const { run, fields } = context;
-  const chosen = addMachineState(context, node, fields?.[node] ?? run.shown[node]);
+  const names = fields?.[node] ?? getCandidates(context, node) ?? run.shown[node];
   const exists = (name: string) => run.nodes[node].fields.some(([field]) => field === name);
-  return chosen.filter((name) => name !== "role" && exists(name));
+  return addMachineState(context, node, names).filter((name) => name !== "role" && exists(name));
+}
+
+function planRows(context: Context, node: number) {
+  if (!getCandidates(context, node)) return fixRows(listFields(context, node));
+  // Besides the fields that a violation is about, keep a row for changes and a line for the note.
+  const needed = Math.min(listReadFields(context, node).length + 2, FIELD_LINES.most);
+  return shareRows(context, node, Math.max(context.maxFieldLines ?? FIELD_LINES.least, needed));
 }
 
 /** Return the width that a node's card needs for nothing to wrap at any step. */
 export function measureNaturalWidth(context: Context, node: number) {
   const { run, ruler } = context;
-  const names = listFields(context, node);
+  const names = planRows(context, node).occupants.flat();
   const gutter = getGutter(context, node);
   let widest = 0;
   for (const state of listDistinctStates(run, node)) {
-    const { status, takenWidth } = layOutHeader(context, node, state);
-    widest = Math.max(widest, takenWidth + measureChips(ruler, status) + 2);
+    widest = Math.max(widest, layOutHeader(context, node, state).naturalWidth);
     for (const name of names) {
       const rowWidth = measureChips(ruler, getField(state, name), getIndent(name, gutter));
       widest = Math.max(widest, rowWidth + 2 * PADDING);
@@ -108,7 +151,7 @@ export function measureNaturalWidth(context: Context, node: number) {
   return Math.ceil(widest);
 }
 
-/** Return the size that a node's card needs at every step, and the place of each field. */
+/** Return the size that a node's card needs at every step, and the place of each row. */
 export function measureCard(
   context: Context,
   node: number,
@@ -120,21 +163,26 @@ export function measureCard(
   const states = listDistinctStates(run, node);
   const gutter = getGutter(context, node);
 
-  function countHeaderLines(state: NodeState) {
-    const { status, takenWidth } = layOutHeader(context, node, state);
-    return wrapChips(ruler, status, width - takenWidth).length;
+  function measureHeader(state: NodeState) {
+    const { status, room, top } = layOutHeader(context, node, state, width);
+    return HEADER_HEIGHT + top + (wrapChips(ruler, status, room).length - 1) * LINE_HEIGHT;
   }
-  const countRowLines = (state: NodeState, name: string) =>
-    wrapChips(ruler, getField(state, name), width - 2 * PADDING, getIndent(name, gutter)).length;
+  function countLines(name: string) {
+    const indent = getIndent(fitFieldName(context, node, name, width), gutter);
+    const wrap = (state: NodeState) =>
+      wrapChips(ruler, getField(state, name), width - 2 * PADDING, indent);
+    return Math.max(...states.map((state) => wrap(state).length));
+  }
 
-  const headerLines = Math.max(...states.map(countHeaderLines));
-  let top = HEADER_HEIGHT + (headerLines - 1) * LINE_HEIGHT;
+  const headerHeight = Math.max(...states.map(measureHeader));
+  const fields = planRows(context, node);
+  let top = headerHeight;
   const rows: Row[] = [];
-  for (const name of listFields(context, node)) {
-    const lines = Math.max(...states.map((state) => countRowLines(state, name)));
-    const height = lines * LINE_HEIGHT + 1;
-    rows.push({ name, top, height, isOnDisk: isOnDisk(context, node, name) });
+  for (const names of fields.occupants) {
+    const height = Math.max(...names.map(countLines)) * LINE_HEIGHT + 1;
+    rows.push({ top, height });
     top += height + 1;
   }
-  return { width, height: rows.length ? top + BOTTOM_PADDING : top, rows };
+  if (fields.note) top += NOTE_HEIGHT;
+  return { width, height: rows.length ? top + BOTTOM_PADDING : top, headerHeight, rows, fields };
 }

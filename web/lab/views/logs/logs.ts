@@ -11,22 +11,24 @@
  */
 
 import { clamp } from "../../shared/values.ts";
-import type { Size } from "../boxes.ts";
 import { Card, CORNER_RADIUS } from "../cards/card.ts";
 import { measureCard, measureNaturalWidth } from "../cards/contents.ts";
+import { LINE_HEIGHT } from "../chips.ts";
 import { shiftCurve, type Curve } from "../curves.ts";
+import { getCandidates, listReadFields } from "../fields.ts";
 import type { Board } from "../network/board.ts";
+import { countMostPillLines } from "../network/message.ts";
 import { showsMachineState } from "../nodes.ts";
 import { g } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { drawKey } from "./key.ts";
-import { createTable, findLastIndex } from "./table.ts";
+import { createTable, findLastIndex, measureCommands, measureEntryHeight } from "./table.ts";
 
 const WIDE_WIDTH = 560;
 const HEADING_HEIGHT = 48; // for the key and the indexes
 const LABEL_HEIGHT = 38; // under the table, for an outline's label
 const BOTTOM_MARGIN = 8;
-const MAX_DOCK_HEIGHT = 72; // for two pills, besides the label
+const DOCK_PITCH = 36; // for a pill of one line; the dock has room for two, besides the label
 const ROW_GAP = { cramped: 6, min: 11, maxForMany: 16, maxForFew: 26 };
 const MIN_CARD_WIDTH = 132;
 const MAX_CARD_SHARE = 0.47; // of the picture's width
@@ -41,7 +43,8 @@ const SERVICE = { entryHeight: 69, minPitch: 38, maxCardShare: 0.35 };
  * - `min` limits how many columns there are.
  * - Below `legible`, the cards on a phone give up their status to make room.
  * - To keep `comfortable`, pills give up the margin and go to the dock.
- * - `ideal` is the width if there is room, and long commands raise it as far as `max`.
+ * - `ideal` is the width if there is room, and long commands raise it. Past `max`, they would
+ *   rather wrap than take the margin from the pills.
  */
 const PITCH = { min: 16, legible: 30, comfortable: 48, ideal: 86, max: 104 };
 const COLUMNS = { min: 2, max: 16 }; // as in logs.py
@@ -63,16 +66,24 @@ export function createLogs(context: Context): Board {
     const fixedWidth = spansTable ? right - edge - 2 : cardWidth;
     return measureCard(cardContext, node, fixedWidth, fixedWidth);
   });
-  const { top, gap, dockHeight, hasKey } = divideHeight(context, sizes, isDocked);
+  const maxPillWidth = isDocked ? width - 12 : width - right - 24;
+  const entryHeight = fitEntryHeight(context, pitch);
+  const rowHeights = sizes.map(({ height }, node) =>
+    run.logs!.servers.includes(node) && !isService ? Math.max(height, entryHeight) : height,
+  );
+  const dockPitch = isDocked
+    ? DOCK_PITCH + (countMostPillLines(context, maxPillWidth) - 1) * LINE_HEIGHT
+    : 0;
+  const { top, gap, dockHeight, hasKey } = divideHeight(context, rowHeights, dockPitch);
 
   let bottom = top - gap;
   const boxes = [];
-  for (const size of sizes) {
-    bottom += gap + size.height;
-    boxes.push({ ...size, x: edge + size.width / 2, y: bottom - size.height / 2 });
+  for (const [node, size] of sizes.entries()) {
+    const height = rowHeights[node];
+    bottom += gap + height;
+    boxes.push({ ...size, height, x: edge + size.width / 2, y: bottom - height / 2 });
   }
-  const cards = boxes.map((box, node) => new Card(cardContext, node, box));
-  const entryHeight = isService ? SERVICE.entryHeight : ENTRY_HEIGHT;
+  const cards = boxes.map((box, node) => new Card(cardContext, node, box, node ? gap : 0));
   const rowYs = boxes.map(({ y, height }) => y - height / 2 + Math.min(entryHeight, height) / 2);
   const getRowY = (node: number) => rowYs[node];
   const table = createTable(context, { left, top, columns, pitch, height: entryHeight, getRowY });
@@ -90,10 +101,10 @@ export function createLogs(context: Context): Board {
     scale: 1,
     boxes,
     radius: CORNER_RADIUS,
-    fields: fields.map((names) => [...names, ...BUILT_IN_FIELDS]),
+    fields: sizes.map((size) => [...size.fields.occupants.flat(), ...BUILT_IN_FIELDS]),
     obstacles: [{ x: right / 2, y: bottom / 2, width: right + 16, height: bottom }],
     maxCopies: 1,
-    maxPillWidth: isDocked ? width - 12 : width - right - 24,
+    maxPillWidth,
     getRoute: (from, to) => planArc(from, to, rowYs, { left: right, right: width }),
     labelY: bottom + LABEL_HEIGHT / 2 + 6,
     table: { getCell: table.getCell, dockTop: isDocked ? bottom + 12 : undefined },
@@ -105,12 +116,26 @@ export function createLogs(context: Context): Board {
   };
 }
 
-/** Return the fields on each node's card. A server has none, unless the author asks for some. */
-function listCardFields({ run, fields }: Context) {
+/**
+ * Return the fields on each node's card, or null to leave them to the card. By default, a server
+ * has only those that a violation is about.
+ */
+function listCardFields(context: Context) {
+  const { run, fields } = context;
   return run.shown.map((shown, node) => {
-    const defaults = run.logs!.servers.includes(node) ? [] : shown;
+    const isServer = run.logs!.servers.includes(node);
+    if (!isServer && getCandidates(context, node)) return null;
+    const defaults = isServer ? listReadFields(context, node) : shown;
     return (fields?.[node] ?? defaults).filter((name) => !BUILT_IN_FIELDS.includes(name));
   });
+}
+
+/** Return the height of an entry, which grows for commands that wrap, as far as there is room. */
+function fitEntryHeight(context: Context, pitch: number) {
+  if (showsMachineState(context)) return SERVICE.entryHeight;
+  const room = context.maxHeight - HEADING_HEIGHT - LABEL_HEIGHT - BOTTOM_MARGIN - DOCK_PITCH;
+  const most = room / context.run.nodeCount - ROW_GAP.min;
+  return Math.max(Math.min(measureEntryHeight(context, pitch), most), ENTRY_HEIGHT);
 }
 
 /** Share the width among the cards, the entries and the margin. */
@@ -147,36 +172,45 @@ function divideServiceWidth(context: Context) {
  * they share with the margin. `isDocked` says that the margin is left too narrow for pills, and
  * `isTight` that the entries are too narrow for their text.
  */
-function fitColumns({ run, ruler }: Context, space: number, minPitch = PITCH.min) {
-  const { changes } = run.logs!;
-  const needed = Math.max(findLastIndex(changes), COLUMNS.min);
+function fitColumns(context: Context, space: number, minPitch = PITCH.min) {
+  const { changes } = context.run.logs!;
+  const { whole: textWidth, word: wordWidth } = measureCommands(context);
+  // Empty columns show that a short log goes on, but they aren't worth splitting a word for.
+  const canSpare = COLUMNS.min * (wordWidth + 10) <= space - MARGIN_WIDTH.forArcs;
+  const needed = Math.max(findLastIndex(changes), canSpare ? COLUMNS.min : 1);
   const fitting = Math.floor((space - MARGIN_WIDTH.forArcs) / minPitch);
   const columns = Math.min(needed, COLUMNS.max, fitting);
-  const commands = changes.map(([_step, _node, _index, _stamp, command = ""]) => command);
-  const textWidth = Math.max(0, ...commands.map((command) => ruler.width(command, 13, 650)));
 
-  const comfortablePitch = clamp(textWidth + 14, PITCH.comfortable, PITCH.max);
+  const comfortablePitch = clamp(
+    textWidth + 14,
+    PITCH.comfortable,
+    Math.max(PITCH.max, wordWidth + 18),
+  );
   const isDocked = columns * comfortablePitch + MARGIN_WIDTH.forPills > space;
   const room = space - (isDocked ? MARGIN_WIDTH.forArcs : MARGIN_WIDTH.forPills);
-  const pitch = Math.min(clamp(textWidth + 18, PITCH.ideal, PITCH.max), room / columns);
+  let idealPitch = Math.max(textWidth + 18, PITCH.ideal);
+  // Commands that wrap anyway need only room for two lines.
+  if (columns * idealPitch > room)
+    idealPitch = Math.max(0.6 * idealPitch, comfortablePitch, PITCH.max);
+  const pitch = Math.min(idealPitch, room / columns);
   return { columns, pitch, isDocked, isTight: pitch < Math.max(textWidth + 6, PITCH.legible) };
 }
 
 /** Share the height that the cards leave among the heading, the dock and the gaps between rows. */
-function divideHeight({ width, maxHeight }: Context, cards: Size[], isDocked: boolean) {
-  const taken = cards.reduce((sum, { height }) => sum + height, LABEL_HEIGHT + BOTTOM_MARGIN);
-  const spare = maxHeight - taken - HEADING_HEIGHT - ROW_GAP.min * (cards.length - 1);
-  const minDockHeight = isDocked && width < WIDE_WIDTH ? MAX_DOCK_HEIGHT / 2 : 0;
+function divideHeight({ width, maxHeight }: Context, rows: number[], dockPitch: number) {
+  const taken = rows.reduce((sum, height) => sum + height, LABEL_HEIGHT + BOTTOM_MARGIN);
+  const spare = maxHeight - taken - HEADING_HEIGHT - ROW_GAP.min * (rows.length - 1);
+  const minDockHeight = width < WIDE_WIDTH ? dockPitch : 0;
   // If two tables share a phone's screen, they give up the key to make room for one pill.
   if (spare < minDockHeight) {
     const top = HEADING_HEIGHT / 2;
-    const room = maxHeight - taken - top - ROW_GAP.cramped * (cards.length - 1);
+    const room = maxHeight - taken - top - ROW_GAP.cramped * (rows.length - 1);
     return { top, gap: ROW_GAP.cramped, dockHeight: clamp(room, 0, minDockHeight), hasKey: false };
   }
 
-  const dockHeight = isDocked ? Math.min(spare, MAX_DOCK_HEIGHT) : 0;
-  const maxGap = cards.length > 3 ? ROW_GAP.maxForMany : ROW_GAP.maxForFew;
-  const gap = Math.min(ROW_GAP.min + (spare - dockHeight) / cards.length, maxGap);
+  const dockHeight = Math.min(spare, 2 * dockPitch);
+  const maxGap = rows.length > 3 ? ROW_GAP.maxForMany : ROW_GAP.maxForFew;
+  const gap = Math.min(ROW_GAP.min + (spare - dockHeight) / rows.length, maxGap);
   return { top: HEADING_HEIGHT, gap, dockHeight, hasKey: true };
 }
 

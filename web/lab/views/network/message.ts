@@ -9,14 +9,26 @@
 import { formatMessage, getOutcome, isStopped, type Outcome } from "../../scene/run.ts";
 import type { Message } from "../../scene/types.ts";
 import { classes } from "../../shared/values.ts";
-import { drawPill } from "../chips.ts";
+import { countPillLines, drawPill } from "../chips.ts";
 import { curveToPath, getDirection, mix, pointAt, sliceCurve, type Curve } from "../curves.ts";
 import { crossPath } from "../glyphs.ts";
-import { attrs, circle, g, move, path, setText, svg, translate, updateAttributes } from "../svg.ts";
+import {
+  attrs,
+  circle,
+  g,
+  move,
+  path,
+  setChildren,
+  setText,
+  svg,
+  translate,
+  updateAttributes,
+} from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
 import type { Board, PillText } from "./board.ts";
 import { getOpacity, getPillState, isInFocusAt } from "./fades.ts";
 import { getNote } from "./keyframes.ts";
+import type { PillSize } from "./pills.ts";
 import { getProgress, type Leg, type Trip } from "./trips.ts";
 import { abbreviate, isRaftMessage } from "./raft_labels.ts";
 
@@ -29,9 +41,13 @@ export type MessageShape = ReturnType<typeof createMessage>;
 export function createMessage(context: Context, board: Board, message: Message, curve: Curve) {
   const { run } = context;
   const { id, slot, symbol } = message;
-  const pill = drawPill(context, getPillText(context, board, message), board.maxPillWidth);
-  const note = svg("text.pill-note", attrs({ y: pill.height / 2 + 13 }));
-  const label = svg("g.as-pill", pill.el, note);
+  const text = getPillText(context, message, board.isCramped);
+  const whole = drawPill(context, text, board.maxPillWidth);
+  const isTall = countPillLines(context.ruler, text, board.maxPillWidth) > 1;
+  const briefText = { label: message.label, content: [{ word: "…" }] };
+  const brief = isTall ? drawPill(context, briefText, board.maxPillWidth) : undefined;
+  const note = svg("text.pill-note");
+  const label = svg("g.as-pill", whole.el, note);
   const arrow = createArrow(curve, message);
   const link = `${run.names[message.from]} to ${run.names[message.to]}`;
   // The part that the reader can click, which is at the pill or else at the dot.
@@ -69,6 +85,9 @@ export function createMessage(context: Context, board: Board, message: Message, 
 
     const { x, y } = hasPill ? pose!.pill! : pointAt(curve, fraction);
     move(el, x, y);
+    const pill = brief && pose?.pill?.height === brief.height ? brief : whole;
+    setChildren(label, [pill.el, note]);
+    updateAttributes(note, { y: pill.height / 2 + 13 });
     updateAttributes(el, {
       class: `msg ${stateClasses}`,
       opacity,
@@ -86,15 +105,24 @@ export function createMessage(context: Context, board: Board, message: Message, 
     arrow.draw(fraction, outcome, isInFocus || hasPill);
   }
 
+  const pill: PillSize = { width: whole.width, height: whole.height, brief };
   return { el, route: arrow.el, curve, pill, draw };
 }
 
+/** Return the number of lines in the tallest pill of a run. */
+export const countMostPillLines = (context: Context, maxWidth: number) =>
+  context.run.messages.reduce(
+    (most, message) =>
+      Math.max(most, countPillLines(context.ruler, getPillText(context, message), maxWidth)),
+    1,
+  );
+
 function getPillText(
   { run, timing, isGame, isDetailed }: Context,
-  board: Board,
   message: Message,
+  isCramped = false,
 ): PillText {
-  if (board.isCramped || (isRaftMessage(message) && !isDetailed))
+  if (isCramped || (isRaftMessage(message) && !isDetailed))
     return abbreviate(message, timing.stops);
   if (!isGame) return message;
   // In a game, a pill may be far from its route, so it names its receiver.

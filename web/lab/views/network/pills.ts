@@ -27,9 +27,14 @@ export interface Pill extends Box {
   fraction: number;
 }
 
+export interface PillSize extends Size {
+  /** For a pill of several lines, its size with an ellipsis in place of its contents. */
+  brief?: Size;
+}
+
 export interface PillRequest {
   route: Curve;
-  size: Size;
+  size: PillSize;
   /** A word to go under the pill, such as "lost", or "". */
   note: string;
   /** The fraction of the route at which the pill would be best. */
@@ -74,10 +79,15 @@ export class PillPlacer {
     return true;
   }
 
-  /** Claim a free place for a pill, if there is one. */
+  /** Claim a free place for a pill, if there is one. As a last resort, the pill is brief. */
   place(request: PillRequest): Pill | undefined {
-    if (this.#dockY === undefined) return this.#placeOnRoute(request);
-    return this.#placeInDock(request, this.#dockY);
+    const { size, mayStray } = request;
+    const pill =
+      this.#dockY === undefined
+        ? this.#placeOnRoute(request)
+        : this.#placeInDock(request, this.#dockY);
+    if (pill || !mayStray || !size.brief) return pill;
+    return this.place({ ...request, size: size.brief });
   }
 
   #placeInDock({ size: { width, height }, note, ideal }: PillRequest, top: number) {

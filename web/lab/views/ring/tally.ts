@@ -4,6 +4,7 @@
  */
 
 import type { Run } from "../../scene/run.ts";
+import { shortenNames } from "../../shared/fitting.ts";
 import { attrs, g, svg, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 
@@ -33,8 +34,12 @@ export function layOutTally({ run, ruler, width: maxWidth }: Context) {
     .map(([value]) => value)
     .filter((value) => votes.has(value))
     .slice(0, MAX_ROWS);
-  const labels = values.map((value) => ruler.truncate(value, 64, 13, 650));
+  const labels = shortenNames(values, ruler.within(maxWidth / 3, 13, 650));
   const indent = Math.max(0, ...labels.map((label) => ruler.width(label, 13, 650))) + 8;
+  const dropEllipsis = (text: string) => text.replace(/…#?/, "");
+  const allInitials = shortenNames(run.names, (text) => [...dropEllipsis(text)].length <= 2).map(
+    dropEllipsis,
+  );
   const majority = Math.floor(run.nodeCount / 2) + 1;
   const maxPlaces = Math.max(majority, ...values.map((value) => votes.get(value)!.size));
   const rowWidth = indent + PITCH * maxPlaces + COLUMN_GAP;
@@ -45,8 +50,7 @@ export function layOutTally({ run, ruler, width: maxWidth }: Context) {
   const lineCount = isStacked ? values.length : 1;
   const height = values.length ? lineCount * PITCH + 10 : 0;
 
-  function drawPlace(place: number, voter?: string) {
-    const initials = [...(voter ?? "")].slice(0, 2).join("");
+  function drawPlace(place: number, initials?: string) {
     return svg(
       initials ? "g.cast" : "g.open",
       attrs({ transform: translate(indent + PITCH * place, 0) }),
@@ -57,7 +61,7 @@ export function layOutTally({ run, ruler, width: maxWidth }: Context) {
 
   function drawRow(value: string, row: number, k: number) {
     const voters: string[] = [];
-    for (const [node, step] of votes.get(value)!) if (step <= k) voters.push(run.names[node]);
+    for (const [node, step] of votes.get(value)!) if (step <= k) voters.push(allInitials[node]);
     const placeCount = Math.max(majority, voters.length);
     const x = isStacked ? 0 : row * rowWidth;
     const y = isStacked ? row * PITCH : 0;
