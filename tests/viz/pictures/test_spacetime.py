@@ -26,6 +26,8 @@ from consensus_lab import (
 )
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.viz import color, plot_run
+from consensus_lab.viz.pictures import spacetime
+from consensus_lab.viz.scene.build import build_scene
 from tests.model.small import DecidesEach
 from tests.widgets.schedules import runs
 
@@ -125,6 +127,21 @@ def test_run_that_has_no_properties_of_its_own_is_checked_for_those_given():
         assert find_label(ax, "“C avoids blue” violated") == step
     with pytest.raises(ProtocolError, match="properties"):
         plot_run(run, properties=AVOIDS_BLUE)
+
+
+@pytest.mark.parametrize(("ids", "name"), [(True, "B (id 1)"), (False, "B")])
+def test_rows_have_ids_if_the_scene_asks_for_them(monkeypatch, ids, name):
+    monkeypatch.setattr(spacetime, "build_scene", lambda run, **options: build_scene(run, **options) | {"ids": ids})
+    assert plot(build_eventful_run()).get_yticklabels()[B].get_text() == name
+
+
+def test_quiet_violation_is_not_marked(monkeypatch):
+    run = build_eventful_run()
+    scene = build_scene(run)
+    for verdict_row in scene["properties"]:
+        verdict_row["quiet"] = verdict_row["name"] != "Agreement"
+    monkeypatch.setattr(spacetime, "build_scene", lambda *_, **__: scene)
+    assert [text.get_text() for text in plot(run).texts if "violated" in text.get_text()] == ["Agreement violated"]
 
 
 def test_new_figure_is_created_only_without_axes():
