@@ -1,12 +1,13 @@
 """Tests for the space-time diagram, and for the view of a single node."""
 
+import copy
 import re
 
 import pytest
 from playwright.sync_api import expect
 
 from consensus_book.chapters.replication import RaftScript
-from consensus_lab import Crash, Propose, Script, System, Timeout, constant, simulate
+from consensus_lab import Crash, Message, Node, Propose, Script, System, Timeout, constant, never, simulate
 from consensus_lab.protocols import MajorityVote, MultiPaxos, Put, Raft, RotatingCoordinator, TieBreakVote
 from consensus_lab.protocols.voting import Voted, VoteFor
 from consensus_lab.widgets import Figure, Moment, Stage
@@ -44,6 +45,7 @@ def test_diagram_labels_what_is_in_focus(show, axe, width):
     seek(page, 2)
     seek(page, 1)
     expect(notes).to_have_text([pill, "ignored"])
+    expect(page.locator(".annotation")).to_have_count(0)
     expect(page.locator(".cl-time .field")).to_have_text(["round2", "round2", "idle", "round0"])
     expect(page.locator(".cl-time .named")).to_have_text(["round2"])
     assert page.locator(".focused .stop-bar").count() == 1
@@ -94,6 +96,114 @@ def test_book_diagrams_are_legible_at_every_moment(harness, chapter, width):
             messages = [get_main_scene(payload["entries"][0])["messages"][m] for m in moment["focus"]["messages"]]
             assert set(page.locator(".cl-time [data-m] .pill-name").all_text_contents()) == {m[2] for m in messages}
             assert find_defects(page.locator(".cl-time")) == []
+
+
+class Data(Message):
+    size: int
+
+
+class Commit(Message):
+    pass
+
+
+class Copy(Node):
+    decides = False
+    size: int = 0
+    commits: int = 0
+
+    def propose(self, size):
+        self.send(B, Data(size))
+        self.send(C, Data(size))
+        self.send(C, Commit())
+
+    def receive(self, sender, message):
+        if isinstance(message, Data):
+            self.size = message.size
+        else:
+            self.commits += 1
+
+
+def build_overtaking(verdict=(), scene=(), **options):
+    """Return a figure in which B has the data and C commits without it, and a payload with some keys replaced."""
+    ordered = never(lambda c: c[B].size and c[C].commits and not c[C].size, name="Data first")
+    system = System(Copy, 3, {A: 7})
+    script = Script(system).propose(A, 7).deliver(A, B, Data).deliver(A, C, Commit)
+    figure = Figure(script.run, view="spacetime", show=[ordered], **options)
+    payload = copy.deepcopy(figure.payload)
+    main = get_main_scene(payload["entries"][0])
+    main.update(scene)
+    next(each for each in main["properties"] if each["name"] == ordered.name).update(verdict)
+    return {"widget": figure, "payload": payload}
+
+
+@pytest.mark.parametrize("width", [900, 390])
+def test_unnarrated_diagram_labels_every_arrow_where_it_stays(show, axe, width):
+    page = show(**build_overtaking(), width=width)
+    labels = page.locator(".annotation[data-m]")
+    expect(labels).to_have_text(["Data7", re.compile("^Data7"), "Commit"])
+    read_places = "labels => labels.map(label => label.getAttribute('transform'))"
+    places = labels.evaluate_all(read_places)
+    assert axe(page, ".cl-fig") == []
+    for step in 1, 2, 3:
+        seek(page, step)
+        assert find_defects(page.locator(".cl-time")) == []
+        assert labels.evaluate_all(read_places) == places
+    seek(page, 0)
+    expect(labels).to_have_count(0)
+
+
+def test_message_in_flight_stops_just_short_of_its_receiver(show):
+    page = show(**build_overtaking())
+    ring = page.locator(".arr:has(.open) .ring").bounding_box()
+    lifeline = page.locator(".lifeline").last.bounding_box()
+    assert 0 < lifeline["y"] - (ring["y"] + ring["height"]) < 10
+
+
+def test_violation_is_marked_at_its_step_and_node_unless_it_is_quiet(show):
+    page = show(**build_overtaking())
+    badge, ring = page.locator(".cl-time .violation"), page.locator(".culprit:visible")
+    expect(badge).to_have_text(re.compile("Data first"))
+    assert ring.get_attribute("transform") == page.locator(".mark").last.get_attribute("transform")
+    seek(page, 2)
+    expect(badge.or_(ring)).to_have_count(0)
+    show(**build_overtaking({"quiet": True}))
+    expect(page.locator(".cl-time")).to_be_visible()
+    expect(badge.or_(ring)).to_have_count(0)
+
+
+@pytest.mark.parametrize(
+    ("options", "changes", "column"),
+    [
+        ({"verdict": {"reads": []}}, [], ["size0", "commits1"]),
+        ({"verdict": {"reads": [[C, "commits"]]}}, ["commits1"], ["commits1", "size0"]),
+        ({"fields": ["size"]}, ["size7"], ["size0"]),
+    ],
+)
+def test_chosen_fields_are_written_where_they_change_and_at_the_end(show, options, changes, column):
+    page = show(**build_overtaking(**options))
+    expect(page.locator(".on-step", has_not_text="proposes")).to_have_text(changes)
+    expect(page.locator(f"[data-at='{C}'] .field")).to_have_text(column)
+
+
+@pytest.mark.parametrize("width", [900, 390])
+def test_ids_are_drawn_with_long_names(show, width):
+    names = [f"the-replica-number-{i}-in-the-european-region" for i in (1, 2, 3)]
+    page = show(**build_overtaking(scene={"ids": True, "names": names}), width=width)
+    expect(page.locator(".lane-id")).to_have_text(["id 0", "id 1", "id 2"])
+    assert len(set(page.locator(".node-label").all_text_contents())) == 3
+    assert find_defects(page.locator(".cl-time")) == []
+
+
+def test_long_run_is_labeled_wherever_its_window_is(show):
+    run = simulate(System(RotatingCoordinator, 3, PROPOSALS), delay=constant(7), max_events=300)
+    moments = [(step, "It goes on.", None) for step in (1, 150, 300)]
+    page, frames = show(Figure(run, view="spacetime", moments=moments)), []
+    for moment in 1, 2, 1:
+        seek(page, moment)
+        assert find_defects(page.locator(".cl-time")) == []
+        assert page.locator(".annotation").count()
+        frames.append(page.locator(".annotation").all_text_contents())
+    assert frames[0] == frames[2] != frames[1]
 
 
 def test_sliding_diagram_is_the_same_in_both_directions(show):
@@ -155,7 +265,7 @@ def test_timeline_has_a_bar_for_each_candidacy(show):
 
 def test_leader_flag_is_shown_as_a_word(show):
     run = simulate(System(MultiPaxos, 3), faults=[(0, Propose(0, Put("x", 1)))], until=10)
-    page = show(Figure(run, view="spacetime", fields=["is_leader"]))
+    page = show(Figure(run, view="spacetime", fields=["is_leader"], moments=[("end", "A leads.")]))
     expect(page.locator(".field")).to_have_text(["leader"])
 
 

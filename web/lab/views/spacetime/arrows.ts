@@ -9,15 +9,20 @@
  *   lost                            part of the way there        cross
  *   none: the run ends first        part of the way there        ring, after a dashed line
  *
+ * In an annotated diagram, no caption says where a message was going. So a lost one ends in the last
+ * gap before its receiver's lifeline, and one still in flight goes on to the end of the run, where it
+ * stops just short of that lifeline.
+ *
  * Times are display times, the diagram's axis (see scene/timeline.ts). Lengths are in pixels.
  */
 
-import { getOutcome, type Outcome, type Run } from "../../scene/run.ts";
+import { formatMessage, getOutcome, type Outcome, type Run } from "../../scene/run.ts";
+import { TAIL } from "../../scene/timeline.ts";
 import type { Message } from "../../scene/types.ts";
 import { round } from "../../shared/values.ts";
 import { getDistance, mixPoints, toDegrees, type Point } from "../curves.ts";
 import { crossPath, getArrowTip } from "../glyphs.ts";
-import { attrs, circle, g, path, translate } from "../svg.ts";
+import { attrs, circle, g, path, svg, translate } from "../svg.ts";
 import type { Layout } from "./layout.ts";
 
 /** A message that never arrives is drawn as if its trip would take this much display time. */
@@ -26,6 +31,8 @@ const UNDELIVERED_DURATION = 0.95;
 const FRACTION_COVERED = { undelivered: 0.72, lost: 0.58 };
 /** The gap between the arrow's end and the receiver's lifeline, if the message arrives. */
 const GAP_BEFORE = { tip: 5, bar: 11 };
+/** The height between a ring and the receiver's lifeline, in an annotated diagram. */
+const RING_LIFT = 9;
 
 const END_SCALE = 0.92; // of a tip or a bar
 const BAR_PATH = "M0-7V7";
@@ -37,19 +44,34 @@ interface Segment {
   end: Point;
 }
 
+/** Return a text that only the copies of one message share. */
+export const identifyBroadcast = (message: Message) => `${message.sent} ${formatMessage(message)}`;
+
 /** Return the display time at which a message's arrow would reach its receiver. */
-export function getArrivalTime(run: Run, message: Message) {
+export function getArrivalTime(run: Run, { isAnnotated, span }: Layout, message: Message) {
   const { sent: sendStep, end: endStep } = message;
   if (endStep !== null) return run.displayTimes[endStep];
-  return Math.min(run.displayTimes[sendStep] + UNDELIVERED_DURATION, run.displayEnd);
+  const canArrive = run.states[run.stepCount][message.to].state !== "crashed";
+  const duration = isAnnotated && canArrive ? span : UNDELIVERED_DURATION;
+  const margin = isAnnotated ? TAIL / 4 : 0; // keeps its ring off the cursor
+  return Math.min(run.displayTimes[sendStep] + duration, run.displayEnd - margin);
 }
 
 /** Return the points at which a message's arrow starts and ends. */
-export function traceArrow(run: Run, { toX, toY }: Layout, message: Message): Segment {
+export function traceArrow(
+  run: Run,
+  layout: Layout,
+  message: Message,
+  outcome = getOutcome(run, message),
+): Segment {
+  const { toX, toY, isAnnotated } = layout;
   const start = { x: toX(run.displayTimes[message.sent]), y: toY(message.from) };
-  const target = { x: toX(getArrivalTime(run, message)), y: toY(message.to) };
+  const target = { x: toX(getArrivalTime(run, layout, message)), y: toY(message.to) };
   const distance = getDistance(start, target) || 1; // never 0, since it's a divisor
-  const fraction = getFractionCovered(getOutcome(run, message), distance);
+  const rows = Math.abs(message.to - message.from);
+  let fraction = getFractionCovered(outcome, distance);
+  if (isAnnotated && rows && outcome === "lost") fraction = 1 - (1 - fraction) / rows;
+  if (isAnnotated && rows && !outcome) fraction = 1 - RING_LIFT / Math.abs(target.y - start.y);
   const end = mixPoints(start, target, fraction);
   return { start, end: { x: round(end.x), y: round(end.y) } };
 }
@@ -85,14 +107,39 @@ export function drawArrow(
   message: Message,
   { hidesOutcome = false } = {},
 ) {
-  const segment = traceArrow(run, layout, message);
   const outcome = hidesOutcome ? "received" : getOutcome(run, message);
+  const segment = hidesOutcome
+    ? traceAhead(run, layout, message)
+    : traceArrow(run, layout, message);
   return g(
     // `data-m` tells a click which message it is on, and `data-slot` chooses the color.
     attrs({ class: "arr", "data-m": message.id, "data-slot": message.slot }),
     path(getLineClass(message), toPath(segment)),
     drawEnd(outcome, segment, message),
     path("grab", toPath(segment)), // wide and invisible, for the pointer
+  );
+}
+
+/** In an annotated diagram, a message that will be lost is on its way to its receiver until then. */
+function traceAhead(run: Run, layout: Layout, message: Message) {
+  const isLost = layout.isAnnotated && message.fate === "drop";
+  return traceArrow(run, layout, message, isLost ? "received" : undefined);
+}
+
+/** Draw where some messages have yet to go. There may be hundreds, so they share two paths. */
+export function drawWaysAhead(run: Run, layout: Layout, messages: Message[]) {
+  const segments = messages.map((message) => traceAhead(run, layout, message));
+  function traceTip({ start, end }: Segment) {
+    const angle = Math.atan2(start.y - end.y, start.x - end.x);
+    const [left, right] = [angle - 0.45, angle + 0.45].map(
+      (side) => `${round(end.x + 7 * Math.cos(side))} ${round(end.y + 7 * Math.sin(side))}`,
+    );
+    return `M${left}L${end.x} ${end.y}L${right}`;
+  }
+  return svg(
+    "g.ways-ahead",
+    path("arrow.open", segments.map(toPath).join("")),
+    path("arrow", segments.map(traceTip).join("")),
   );
 }
 

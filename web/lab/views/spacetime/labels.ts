@@ -3,11 +3,12 @@
  * latest event.
  *
  * Each label lists the places where it could go. They choose in turn, and a label is left out if
- * all its places are taken. All lengths are in pixels.
+ * all its places are taken. In an annotated diagram, a label is needed only for what has no note
+ * (see notes.ts), and it hides any note that it can't avoid. All lengths are in pixels.
  */
 
 import { findSlot } from "../../scene/chips.ts";
-import { formatMessage, getOutcome, isStopped } from "../../scene/run.ts";
+import { getOutcome, isInFlight, isStopped } from "../../scene/run.ts";
 import type { Chips, Majority, Message } from "../../scene/types.ts";
 import { clamp, classes } from "../../shared/values.ts";
 import { cheapest, CLEARANCE, coveredArea, square, type Box, type Size } from "../boxes.ts";
@@ -16,18 +17,16 @@ import { mixPoints, type Point } from "../curves.ts";
 import { getTag } from "../nodes.ts";
 import { attrs, g, svg, translate } from "../svg.ts";
 import { NARROW_WIDTH } from "../view.ts";
-import { drawArrow, traceArrow } from "./arrows.ts";
+import { drawArrow, drawWaysAhead, identifyBroadcast, traceArrow } from "./arrows.ts";
 import { findCurrentWin } from "./ballots.ts";
+import { describeEvent } from "./items.ts";
 import type { Viewport } from "./layout.ts";
+import type { Annotations, Note } from "./notes.ts";
+import { overlaps } from "./placement.ts";
 
 const EVENT_OFFSET = 23; // from a lifeline to the middle of a label
 const FRACTIONS = Array.from({ length: 41 }, (_, i) => i / 40); // of an arrow
-const VERBS: Record<string, string> = {
-  propose: "proposes",
-  timeout: "times out",
-  crash: "crashes",
-  restart: "restarts",
-};
+const NOTE_COST = 1e4; // of hiding one
 
 /** `el` is centered on the origin, and may go to any of `places`, best first. */
 interface Label extends Size {
@@ -38,10 +37,17 @@ interface Label extends Size {
 }
 
 /** Draw the arrows in focus, and the labels. */
-export function drawLabels(viewport: Viewport) {
+export function drawLabels(
+  viewport: Viewport,
+  { notes, obstacles }: Annotations = { notes: [], obstacles: [] },
+) {
   const { run, layout, k, focus } = viewport;
   const messages = focus.messages.map((id) => run.messages[id]);
   const elements: SVGElement[] = [];
+  if (layout.isAnnotated && k < run.stepCount) {
+    const isAhead = (message: Message) => isInFlight(message, k) && !messages.includes(message);
+    elements.push(drawWaysAhead(run, layout, run.visibleMessages(k, k).filter(isAhead)));
+  }
   for (const message of messages) {
     if (message.sent > k) continue;
     const isAhead = !getOutcome(run, message, k);
@@ -57,17 +63,19 @@ export function drawLabels(viewport: Viewport) {
     height: 8,
   }));
   const tips = messages.map((message) => square(sampleArrow(viewport, message).at(-1)!, 2));
-  const taken = [...lifelines, ...tips];
-  for (const label of listLabels(viewport, messages)) {
+  const taken = [...lifelines, ...tips, ...obstacles];
+  const labels: SVGElement[] = [];
+  for (const label of listLabels(viewport, messages, notes)) {
     const otherMessages = messages.filter((message) => message !== label.message);
-    const box = choosePlace(viewport, label, taken, otherMessages);
+    const box = choosePlace(viewport, label, taken, otherMessages, notes);
     if (!box) continue;
     taken.push(box);
+    notes = notes.filter((note) => !overlaps(note.box, box));
     // A message that is yet to be sent has room kept for it, so that no label moves when it is.
     if (label.message && label.message.sent > k) continue;
-    elements.push(g(attrs({ class: "note", transform: translate(box.x, box.y) }), label.el));
+    labels.push(g(attrs({ class: "note", transform: translate(box.x, box.y) }), label.el));
   }
-  return elements;
+  return [...elements, ...notes.map(({ el }) => el), ...labels];
 }
 
 /** Label the step at which a value is first chosen, or the leader is elected, under the last lifeline. */
@@ -82,18 +90,18 @@ export function drawChoice(viewport: Viewport) {
 }
 
 /** Return the labels, in the order in which they choose their places. */
-function listLabels(viewport: Viewport, messages: Message[]) {
+function listLabels(viewport: Viewport, messages: Message[], notes: Note[]) {
   const { run, k, focus } = viewport;
   const broadcasts = new Map<string, Message>(); // The copies of a message share a label.
-  for (const message of messages)
-    broadcasts.set(`${message.sent} ${formatMessage(message)}`, message);
+  for (const message of messages) broadcasts.set(identifyBroadcast(message), message);
+  for (const { message } of notes) if (message) broadcasts.delete(identifyBroadcast(message));
   const labels = [...broadcasts.values()].map((message) => labelMessage(viewport, message));
 
   const majority = run.majorities?.findLast(({ step }) => focus.since < step && step <= k);
   if (majority) labels.push(labelMajority(viewport, majority));
 
   for (const node of run.names.keys()) {
-    const label = labelEvent(viewport, node);
+    const label = labelEvent(viewport, node, notes);
     if (label) labels.push(label);
   }
   return labels;
@@ -105,16 +113,21 @@ function choosePlace(
   { width, height, places }: Label,
   taken: Box[],
   messages: Message[],
+  notes: Note[],
 ) {
   const { left, right } = viewport;
   const arrows = messages
     .flatMap((message) => sampleArrow(viewport, message))
     .map((point) => square(point, 4));
+  const countHidden = (box: Box) => notes.filter((note) => overlaps(note.box, box)).length;
   // The places are listed best first, so adding a place's rank to its cost favors the earlier ones.
   const candidates = places
     .map(({ x, y }) => ({ x: clamp(x, left + width / 2, right - width / 2), y, width, height }))
     .filter((box) => !coveredArea(box, taken, CLEARANCE))
-    .map((box, rank) => ({ box, cost: coveredArea(box, arrows, CLEARANCE) + rank }));
+    .map((box, rank) => ({
+      box,
+      cost: coveredArea(box, arrows, CLEARANCE) + NOTE_COST * countHidden(box) + rank,
+    }));
   return candidates.length ? cheapest(candidates).box : undefined;
 }
 
@@ -124,7 +137,7 @@ function sampleArrow({ run, layout }: Viewport, message: Message) {
 }
 
 /** Label a node with the key moment's tag for it, or else with its latest event in view. */
-function labelEvent(viewport: Viewport, node: number): Label | undefined {
+function labelEvent(viewport: Viewport, node: number, notes: Note[]): Label | undefined {
   const { run, layout, focus, left, right } = viewport;
   const tag = getTag(focus, node);
   for (let k = viewport.k; k > focus.since; k--) {
@@ -132,6 +145,7 @@ function labelEvent(viewport: Viewport, node: number): Label | undefined {
     if (x < left) return;
     const chips = tag ? [{ word: tag }] : describeStep(viewport, k, node);
     if (!chips.length) continue;
+    if (notes.some(({ step, isEvent }) => isEvent && step === k)) return;
 
     const { el, width, height } = drawChips(viewport, chips, right - left);
     const y = layout.toY(node);
@@ -158,13 +172,7 @@ function describeStep({ run, focus }: Viewport, k: number, node: number): Chips 
     const isInFocus = step.msg !== undefined && focus.messages.includes(step.msg);
     return isInFocus ? [{ word: step.stopped }] : [];
   }
-  if (!focus.nodes.includes(node)) return [];
-  const decision = run.states[k][node].value; // A log server has none.
-  if (step.mark === "decide" && decision) return [{ word: "decides" }, step.decision ?? decision];
-  const verb = VERBS[step.kind];
-  if (!verb) return [];
-  const value = step.printed ?? step.value;
-  return value ? [{ word: verb }, value] : [{ word: verb }];
+  return focus.nodes.includes(node) ? describeEvent(run, k) : [];
 }
 
 /**

@@ -18,8 +18,13 @@ export function drawFields(viewport: Viewport, node: number) {
   const { run, layout, k, focus } = viewport;
   const bottom = node + 1 < run.nodeCount ? layout.toY(node + 1) - 8 : layout.height;
   const elements = [];
-  let y = layout.toY(node) + 12;
-  for (const { name, chips } of listFields(viewport, node, run.states[k][node])) {
+  let y = layout.toY(node) + 12 + layout.idDrop;
+  for (const { name, chips } of listFields(
+    viewport,
+    node,
+    run.states[k][node],
+    layout.isAnnotated,
+  )) {
     const { el, width, height } = drawChips(viewport, chips, layout.fieldWidth);
     if (y + height > bottom) continue;
     const isNamed = isFieldNamed(focus.fields, node, name);

@@ -3,7 +3,7 @@
  *
  * The diagram itself is still. A frame only moves the cursor, a veil that hides the future to its
  * right, and the window if the run is too long to fit. layout.ts maps times and nodes to pixels,
- * items.ts lists what to draw, and labels.ts names what is in focus.
+ * items.ts lists what to draw, and labels.ts names what is in focus, and notes.ts names the rest.
  */
 
 import { getFocus } from "../../scene/focus.ts";
@@ -18,6 +18,10 @@ import { listItems } from "./items.ts";
 import { drawChoice, drawLabels } from "./labels.ts";
 import { layOutDiagram, type Layout } from "./layout.ts";
 import { drawFields, drawTicks } from "./margins.ts";
+import { drawName } from "./names.ts";
+import { createAnnotator } from "./notes.ts";
+import { drawState } from "./state.ts";
+import { drawBadge } from "./violation.ts";
 
 const MARGIN = 2; // pixels above the diagram
 const DESCRIPTION = "Space-time diagram: one line per node, with time running left to right";
@@ -27,9 +31,13 @@ export class SpacetimeView implements View {
   readonly #context: Context;
   readonly #layout: Layout;
   readonly #findItems: (first: number, last: number) => Item[];
+  readonly #annotate?: ReturnType<typeof createAnnotator>;
   /** These slide with the window. */
   readonly #layers = { lifelines: g(), timers: g(), arrows: g(), marks: g(), labels: g() };
   readonly #fields = g();
+  readonly #column = g();
+  /** By node. */
+  readonly #cacheStates: ReturnType<typeof createCache<SVGElement>>[];
   readonly #veil: SVGElement;
   readonly #cursor: SVGElement;
   readonly #cacheStep = createCache();
@@ -39,23 +47,23 @@ export class SpacetimeView implements View {
 
   constructor(context: Context) {
     const layout = layOutDiagram(context);
-    const { width, height, names, edge, left, right, axis, toY } = layout;
+    const { width, height, names, left, right, axis, toY } = layout;
     const { lifelines, timers, arrows, marks, labels } = this.#layers;
     this.#context = context;
     this.#layout = layout;
     this.#findItems = createSpanIndex(listItems(context, layout), context.run.stepCount);
+    if (layout.isAnnotated) this.#annotate = createAnnotator(context, layout);
+    this.#cacheStates = names.map(() => createCache<SVGElement>());
     this.#veil = svg("rect.veil", attrs({ y: MARGIN, width, height: height - MARGIN }));
     this.#cursor = g(
       !context.isDetailed && names.map((_, node) => path("guide", `M10 ${toY(node)}H${width}`)),
       path("cursor", `M0 ${toY(0) - 12}V${axis}`),
     );
     this.el = svg(
-      "svg.cl-time",
+      layout.isAnnotated ? "svg.cl-time.annotated" : "svg.cl-time",
       attrs({ viewBox: `0 0 ${width} ${height}`, height }),
       attrs({ role: "group", "aria-label": DESCRIPTION }),
-      names.map((name, node) =>
-        svg("text.node-label", attrs({ x: edge, y: toY(node) + 5, "data-at": node }), name),
-      ),
+      names.map((_, node) => drawName(context, layout, node)),
       this.#fields,
       clip(layout, lifelines, timers, arrows),
       this.#veil,
@@ -65,6 +73,7 @@ export class SpacetimeView implements View {
       path("axis", `M${left} ${axis}H${right}m-6 -3.5l6 3.5l-6 3.5`),
       svg("text.axis-name", attrs({ x: right, y: axis + 17 }), "time"),
       clip(layout, labels),
+      this.#column,
       context.view === "ballots" && drawKey(context.run, layout),
     );
   }
@@ -103,8 +112,8 @@ export class SpacetimeView implements View {
     this.#items = new Map(items.map((item) => [item, drawn.get(item) ?? item.draw()]));
     for (const [{ revealedAt = 0 }, el] of this.#items)
       el.classList.toggle("future", revealedAt > k);
-    // No item is in the layer `labels`, so this empties it. `#showLabels` then fills it.
     for (const [name, layer] of Object.entries(this.#layers)) {
+      if (name === "labels") continue;
       const inLayer = items.filter((item) => item.layer === name);
       setChildren(
         layer,
@@ -126,8 +135,14 @@ export class SpacetimeView implements View {
     const viewport = { ...this.#context, layout, k, focus, left, right };
     const labels = drawTicks(viewport);
     if (viewport.view === "ballots") labels.push(...drawChoice(viewport));
-    else if (!isDetailed) labels.push(...drawLabels(viewport));
-    setChildren(this.#layers.labels, labels);
+    else if (!isDetailed) labels.push(...drawLabels(viewport, this.#annotate?.(viewport)));
+    setChildren(this.#layers.labels, [...labels, ...drawBadge(viewport)]);
+    if (layout.columnWidth) {
+      const states = run.states[k].map((state, node) =>
+        this.#cacheStates[node]([state], () => drawState(viewport, node, state)),
+      );
+      setChildren(this.#column, states);
+    }
     setChildren(
       this.#fields,
       run.names.flatMap((_, node) => drawFields(viewport, node)),

@@ -1,0 +1,62 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { wrapPair } from "../lab/views/spacetime/lines.ts";
+import { shortenNames } from "../lab/views/spacetime/names.ts";
+import { placeNotes } from "../lab/views/spacetime/placement.ts";
+
+/** Every character is 10 pixels wide. */
+const ruler = {
+  width: (text) => 10 * text.length,
+  truncate: (text, width) =>
+    10 * text.length <= width ? text : `${text.slice(0, width / 10 - 1)}…`,
+};
+
+test("names are cut only if they are too wide, and never look alike", () => {
+  const shorten = (...names) => shortenNames(ruler, names, 90);
+  assert.deepEqual(shorten("Inventory", "replica-one", "replica-two"), [
+    "Inventory",
+    "repl…-one",
+    "repl…-two",
+  ]);
+  assert.deepEqual(shorten("replica-1-europe", "replica-2-europe"), ["…ca-1-eu…", "…ca-2-eu…"]);
+  const names = ["1-1", "1-2", "2-1", "2-2"].map(
+    (pair) => `region-${pair.replace("-", "-and-replica-")}-europe`,
+  );
+  assert.equal(new Set(shorten(...names)).size, 4);
+});
+
+test("a value wraps between its items, and ends in an ellipsis if it is too long", () => {
+  const wrap = (value, width, maxLines) =>
+    wrapPair(ruler, ["muted", "acks"], ["strong", value], width, maxLines).map((line) =>
+      line.map(([_style, text]) => text).join(" "),
+    );
+  assert.deepEqual(wrap("{0: 2, 1: 0}", 200, 3), ["acks {0: 2, 1: 0}"]);
+  assert.deepEqual(wrap("{0: 2, 1: 0}", 100, 3), ["acks", "{0: 2,", "1: 0}"]);
+  assert.deepEqual(wrap("{0: 2, 1: 0}", 100, 2), ["acks", "{0: 2, 1:…"]);
+  assert.deepEqual(wrap("{0: 2, 1: 0}", 104, 1), ["acks {0: 2…"]);
+  assert.deepEqual(wrap("[unbreakable, 1]", 100, 3), ["acks", "[unbreaka…"]);
+});
+
+const createNote = (x) => ({
+  forms: [
+    { width: 100, height: 10 },
+    { width: 20, height: 10 },
+  ],
+  listPlaces: () => [{ x, y: 0, cost: 0 }],
+});
+function listWidths(notes, { obstacles = [], strokes = [] } = {}) {
+  const placed = placeNotes([notes], { left: 0, right: 500, obstacles, strokes });
+  return notes.map((note) => placed.get(note)?.box.width);
+}
+
+test("a note grows only into the room that the others leave", () => {
+  assert.deepEqual(listWidths([100, 130, 135, 300].map(createNote)), [20, 20, undefined, 100]);
+});
+
+test("a note covers no obstacle, and few lines", () => {
+  const obstacles = [{ x: 140, y: 0, width: 4, height: 4 }];
+  assert.deepEqual(listWidths([createNote(100)], { obstacles }), [20]);
+  const strokes = [70, 120, 130].map((x) => ({ start: { x, y: -50 }, end: { x, y: 50 } }));
+  assert.deepEqual(listWidths([createNote(100)], { strokes }), [20]);
+  assert.deepEqual(listWidths([createNote(100)], { strokes: strokes.slice(1) }), [100]);
+});
