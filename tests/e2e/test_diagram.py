@@ -7,7 +7,7 @@ import pytest
 from playwright.sync_api import expect
 
 from consensus_book.chapters.replication import RaftScript
-from consensus_lab import Crash, Message, Node, Propose, Script, System, Timeout, constant, never, simulate
+from consensus_lab import Crash, Drop, Message, Node, Propose, Script, System, Timeout, constant, never, simulate
 from consensus_lab.protocols import MajorityVote, MultiPaxos, Put, Raft, RotatingCoordinator, TieBreakVote
 from consensus_lab.protocols.voting import Voted, VoteFor
 from consensus_lab.widgets import Figure, Moment, Stage
@@ -157,6 +157,16 @@ def test_message_in_flight_stops_just_short_of_its_receiver(show):
     ring = page.locator(".arr:has(.open) .ring").bounding_box()
     lifeline = page.locator(".lifeline").last.bounding_box()
     assert 0 < lifeline["y"] - (ring["y"] + ring["height"]) < 10
+
+
+def test_lost_message_ends_at_its_step_next_to_its_receiver(show):
+    script = Script(System(Copy, 3, {A: 7}, losses=1)).propose(A, 7)
+    script.apply(Drop(script.undelivered[-1]))
+    page = show(Figure(script.deliver(A, B).run, view="spacetime"))
+    cross = page.locator(".drop-mark").first
+    assert page.locator(".node-label").nth(B).bounding_box()["y"] < cross.bounding_box()["y"]
+    seek(page, 1)
+    assert cross.bounding_box()["x"] > page.locator(".cursor").bounding_box()["x"]
 
 
 def test_violation_is_marked_at_its_step_and_node_unless_it_is_quiet(show):

@@ -9,9 +9,8 @@
  *   lost                            part of the way there        cross
  *   none: the run ends first        part of the way there        ring, after a dashed line
  *
- * In an annotated diagram, no caption says where a message was going. So a lost one ends in the last
- * gap before its receiver's lifeline, and one still in flight goes on to the end of the run, where it
- * stops just short of that lifeline.
+ * In an annotated diagram, no caption says where a message was going. So one that doesn't arrive
+ * ends just short of its receiver's lifeline: at the time of its loss, or else at the end of the run.
  *
  * Times are display times, the diagram's axis (see scene/timeline.ts). Lengths are in pixels.
  */
@@ -31,8 +30,8 @@ const UNDELIVERED_DURATION = 0.95;
 const FRACTION_COVERED = { undelivered: 0.72, lost: 0.58 };
 /** The gap between the arrow's end and the receiver's lifeline, if the message arrives. */
 const GAP_BEFORE = { tip: 5, bar: 11 };
-/** The height between a ring and the receiver's lifeline, in an annotated diagram. */
-const RING_LIFT = 9;
+/** The height between a ring or a cross and the receiver's lifeline, in an annotated diagram. */
+const LIFT = { ring: 9, cross: 16 };
 
 const END_SCALE = 0.92; // of a tip or a bar
 const BAR_PATH = "M0-7V7";
@@ -58,21 +57,17 @@ export function getArrivalTime(run: Run, { isAnnotated, span }: Layout, message:
 }
 
 /** Return the points at which a message's arrow starts and ends. */
-export function traceArrow(
-  run: Run,
-  layout: Layout,
-  message: Message,
-  outcome = getOutcome(run, message),
-): Segment {
+export function traceArrow(run: Run, layout: Layout, message: Message): Segment {
   const { toX, toY, isAnnotated } = layout;
   const start = { x: toX(run.displayTimes[message.sent]), y: toY(message.from) };
   const target = { x: toX(getArrivalTime(run, layout, message)), y: toY(message.to) };
   const distance = getDistance(start, target) || 1; // never 0, since it's a divisor
-  const rows = Math.abs(message.to - message.from);
-  let fraction = getFractionCovered(outcome, distance);
-  if (isAnnotated && rows && outcome === "lost") fraction = 1 - (1 - fraction) / rows;
-  if (isAnnotated && rows && !outcome) fraction = 1 - RING_LIFT / Math.abs(target.y - start.y);
-  const end = mixPoints(start, target, fraction);
+  const outcome = getOutcome(run, message);
+  let end = mixPoints(start, target, getFractionCovered(outcome, distance));
+  if (isAnnotated && message.fate !== "deliver") {
+    const lift = outcome ? Math.min(LIFT.cross, (toY(1) - toY(0)) / 2) : LIFT.ring;
+    end = { x: target.x, y: target.y + lift * Math.sign(message.from - message.to) };
+  }
   return { start, end: { x: round(end.x), y: round(end.y) } };
 }
 
@@ -108,9 +103,7 @@ export function drawArrow(
   { hidesOutcome = false } = {},
 ) {
   const outcome = hidesOutcome ? "received" : getOutcome(run, message);
-  const segment = hidesOutcome
-    ? traceAhead(run, layout, message)
-    : traceArrow(run, layout, message);
+  const segment = traceArrow(run, layout, message);
   return g(
     // `data-m` tells a click which message it is on, and `data-slot` chooses the color.
     attrs({ class: "arr", "data-m": message.id, "data-slot": message.slot }),
@@ -120,15 +113,9 @@ export function drawArrow(
   );
 }
 
-/** In an annotated diagram, a message that will be lost is on its way to its receiver until then. */
-function traceAhead(run: Run, layout: Layout, message: Message) {
-  const isLost = layout.isAnnotated && message.fate === "drop";
-  return traceArrow(run, layout, message, isLost ? "received" : undefined);
-}
-
 /** Draw where some messages have yet to go. There may be hundreds, so they share two paths. */
 export function drawWaysAhead(run: Run, layout: Layout, messages: Message[]) {
-  const segments = messages.map((message) => traceAhead(run, layout, message));
+  const segments = messages.map((message) => traceArrow(run, layout, message));
   function traceTip({ start, end }: Segment) {
     const angle = Math.atan2(start.y - end.y, start.x - end.x);
     const [left, right] = [angle - 0.45, angle + 0.45].map(

@@ -11,7 +11,15 @@ import { findSlot } from "../../scene/chips.ts";
 import { getOutcome, isInFlight, isStopped } from "../../scene/run.ts";
 import type { Chips, Majority, Message } from "../../scene/types.ts";
 import { clamp, classes } from "../../shared/values.ts";
-import { cheapest, CLEARANCE, coveredArea, square, type Box, type Size } from "../boxes.ts";
+import {
+  cheapest,
+  CLEARANCE,
+  coveredArea,
+  overlapArea,
+  square,
+  type Box,
+  type Size,
+} from "../boxes.ts";
 import { drawChips, drawPill } from "../chips.ts";
 import { mixPoints, type Point } from "../curves.ts";
 import { getTag } from "../nodes.ts";
@@ -50,7 +58,8 @@ export function drawLabels(
   }
   for (const message of messages) {
     if (message.sent > k) continue;
-    const isAhead = !getOutcome(run, message, k);
+    const isOver = layout.isAnnotated && k === run.stepCount; // It will never arrive.
+    const isAhead = !isOver && !getOutcome(run, message, k);
     const arrow = drawArrow(run, layout, message, { hidesOutcome: isAhead });
     elements.push(svg(isAhead ? "g.focused.ahead" : "g.focused", arrow));
   }
@@ -123,7 +132,7 @@ function choosePlace(
   // The places are listed best first, so adding a place's rank to its cost favors the earlier ones.
   const candidates = places
     .map(({ x, y }) => ({ x: clamp(x, left + width / 2, right - width / 2), y, width, height }))
-    .filter((box) => !coveredArea(box, taken, CLEARANCE))
+    .filter((box) => !taken.some((other) => overlapArea(box, other, CLEARANCE)))
     .map((box, rank) => ({
       box,
       cost: coveredArea(box, arrows, CLEARANCE) + NOTE_COST * countHidden(box) + rank,
@@ -198,7 +207,9 @@ function labelMessage(viewport: Viewport, message: Message): Label {
   // It sits on its arrow, as far from the lifelines as it can.
   const getClearance = ({ y }: Point) =>
     Math.min(...run.names.map((_, node) => Math.abs(y - layout.toY(node))));
-  const places = sampleArrow(viewport, message).sort((a, b) => getClearance(b) - getClearance(a));
+  const places = sampleArrow(viewport, message)
+    .map((point) => ({ ...point, clearance: getClearance(point) }))
+    .sort((a, b) => b.clearance - a.clearance);
   return { ...pill, el, places, message };
 }
 

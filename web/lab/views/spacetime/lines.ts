@@ -52,7 +52,11 @@ export function wrapPair(
   }
   const lines = name ? [[truncate(ruler, name, maxWidth)]] : [];
   const [style, text] = value;
-  const words = text.split(BREAK);
+  const words = text
+    .split(BREAK)
+    .flatMap((word) =>
+      measureLine(ruler, [[style, word]]) > maxWidth ? word.split(/(?<==)/) : word,
+    );
   while (words.length && lines.length < maxLines) {
     let count = lines.length === maxLines - 1 ? words.length : 1;
     const take = (count: number): Part => [style, words.slice(0, count).join("").trimEnd()];

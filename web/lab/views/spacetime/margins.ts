@@ -44,26 +44,31 @@ export function drawFields(viewport: Viewport, node: number) {
   return elements;
 }
 
-/** Draw ticks at round simulated times. Their spacing shows where time is stretched or squeezed. */
-export function drawTicks({ run, layout, left, right }: Viewport) {
+/**
+ * Draw ticks at round simulated times, and return them by time. Their spacing shows where time is
+ * stretched or squeezed. Those that are `drawn` already are kept.
+ */
+export function drawTicks({ run, layout, left, right }: Viewport, drawn: Map<number, SVGElement>) {
   const findStep = (x: number) =>
     bisect(run.displayTimes, run.displayStart + x / layout.pixelsPerUnit);
   const start = run.simulatedTimes[findStep(left)];
   const end = run.simulatedTimes[findStep(right) + 1] ?? run.horizon ?? run.simulatedTimes.at(-1)!;
 
-  const elements = [];
+  const ticks = new Map<number, SVGElement>();
   let freeFrom = left;
   for (const time of listRoundTimes(start, end)) {
     const x = layout.toX(interpolateDisplayTime(run, time));
     const halfWidth = (DIGIT_WIDTH * `${time}`.length) / 2;
     if (x - halfWidth < freeFrom || x + halfWidth > right - AXIS_NAME_WIDTH) continue;
     freeFrom = x + halfWidth + DIGIT_WIDTH;
-    elements.push(
-      path("axis", `M${x} ${layout.axis}v4`),
-      svg("text.tick", attrs({ x, y: layout.axis + 17 }), time),
-    );
+    const draw = () =>
+      g(
+        path("axis", `M${x} ${layout.axis}v4`),
+        svg("text.tick", attrs({ x, y: layout.axis + 17 }), time),
+      );
+    ticks.set(time, drawn.get(time) ?? draw());
   }
-  return elements;
+  return ticks;
 }
 
 /** Return a few evenly spaced times in a range, at multiples of 1, 2 or 5 times a power of ten. */

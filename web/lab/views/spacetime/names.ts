@@ -26,8 +26,8 @@ export function layOutNames({ run, ruler, width, maxHeight }: Context) {
 }
 
 /**
- * Cut the middle out of the names that are too wide. Those that then look alike keep the part at which
- * they begin to differ instead or, if that isn't enough, end in their IDs.
+ * Cut the middle out of the names that are too wide. Those that then look alike keep the part at
+ * which they begin to differ instead or, if that isn't enough, end in their IDs.
  */
 export function shortenNames(ruler: Ruler, names: string[], maxWidth: number) {
   function cutMiddle(name: string) {

@@ -173,7 +173,7 @@ function measureForms({ ruler }: Context, forms: Line[][], padding: { x: number;
     }));
 }
 
-/** Return a message's contents with the names of its fields, as in "number=0, pair=(1, 2)", and without. */
+/** Return a message's contents with the names of its fields, as in "x=0, y=1", and without. */
 function formatContents({ content, fields }: Message) {
   const isName = (chip: Chip) => isWord(chip) && fields.some(([name]) => name === chip.word);
   const names = content.filter(isName).map(chipText);

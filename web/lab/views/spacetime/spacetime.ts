@@ -44,6 +44,7 @@ export class SpacetimeView implements View {
   readonly #cacheHighlights = createCache();
   /** The items that are in the DOM. */
   #items = new Map<Item, SVGElement>();
+  #ticks = new Map<number, SVGElement>();
 
   constructor(context: Context) {
     const layout = layOutDiagram(context);
@@ -103,11 +104,18 @@ export class SpacetimeView implements View {
 
   /** Keep only the items in the DOM that can be visible between step k and the next. */
   #showItems(k: number) {
-    const { run } = this.#context;
-    const { span, getWindowStart } = this.#layout;
+    const { run, isDetailed } = this.#context;
+    const { span, isWindowed, getWindowStart } = this.#layout;
     const first = run.stepAt(getWindowStart(run.displayTimes[k])) - 1;
     const last = run.stepAt(getWindowStart(run.displayTimes[k + 1] ?? run.displayEnd) + span) + 1;
-    const items = this.#findItems(Math.max(first, 0), Math.min(last, run.stepCount));
+    // Half of a figure's window is the future, which it hides, apart from the marks of no step.
+    const isHidden = (item: Item) =>
+      isWindowed &&
+      !isDetailed &&
+      item.first > k + 1 &&
+      (item.layer !== "marks" || !!item.revealedAt);
+    const inWindow = this.#findItems(Math.max(first, 0), Math.min(last, run.stepCount));
+    const items = inWindow.filter((item) => !isHidden(item));
     const drawn = this.#items;
     this.#items = new Map(items.map((item) => [item, drawn.get(item) ?? item.draw()]));
     for (const [{ revealedAt = 0 }, el] of this.#items)
@@ -133,7 +141,8 @@ export class SpacetimeView implements View {
     const left = windowX + 2 - layout.bleed;
     const right = windowX + layout.right - layout.left + 6;
     const viewport = { ...this.#context, layout, k, focus, left, right };
-    const labels = drawTicks(viewport);
+    this.#ticks = drawTicks(viewport, this.#ticks);
+    const labels = [...this.#ticks.values()];
     if (viewport.view === "ballots") labels.push(...drawChoice(viewport));
     else if (!isDetailed) labels.push(...drawLabels(viewport, this.#annotate?.(viewport)));
     setChildren(this.#layers.labels, [...labels, ...drawBadge(viewport)]);
