@@ -18,8 +18,13 @@ export function drawFields(viewport: Viewport, node: number) {
   const { run, layout, k, focus } = viewport;
   const bottom = node + 1 < run.nodeCount ? layout.toY(node + 1) - 8 : layout.height;
   const elements = [];
-  let y = layout.toY(node) + 12;
-  for (const { name, chips } of listFields(viewport, node, run.states[k][node])) {
+  let y = layout.toY(node) + 12 + layout.idDrop;
+  for (const { name, chips } of listFields(
+    viewport,
+    node,
+    run.states[k][node],
+    layout.isAnnotated,
+  )) {
     const { el, width, height } = drawChips(viewport, chips, layout.fieldWidth);
     if (y + height > bottom) continue;
     const isNamed = isFieldNamed(focus.fields, node, name);
@@ -39,26 +44,31 @@ export function drawFields(viewport: Viewport, node: number) {
   return elements;
 }
 
-/** Draw ticks at round simulated times. Their spacing shows where time is stretched or squeezed. */
-export function drawTicks({ run, layout, left, right }: Viewport) {
+/**
+ * Draw ticks at round simulated times, and return them by time. Their spacing shows where time is
+ * stretched or squeezed. Those that are `drawn` already are kept.
+ */
+export function drawTicks({ run, layout, left, right }: Viewport, drawn: Map<number, SVGElement>) {
   const findStep = (x: number) =>
     bisect(run.displayTimes, run.displayStart + x / layout.pixelsPerUnit);
   const start = run.simulatedTimes[findStep(left)];
   const end = run.simulatedTimes[findStep(right) + 1] ?? run.horizon ?? run.simulatedTimes.at(-1)!;
 
-  const elements = [];
+  const ticks = new Map<number, SVGElement>();
   let freeFrom = left;
   for (const time of listRoundTimes(start, end)) {
     const x = layout.toX(interpolateDisplayTime(run, time));
     const halfWidth = (DIGIT_WIDTH * `${time}`.length) / 2;
     if (x - halfWidth < freeFrom || x + halfWidth > right - AXIS_NAME_WIDTH) continue;
     freeFrom = x + halfWidth + DIGIT_WIDTH;
-    elements.push(
-      path("axis", `M${x} ${layout.axis}v4`),
-      svg("text.tick", attrs({ x, y: layout.axis + 17 }), time),
-    );
+    const draw = () =>
+      g(
+        path("axis", `M${x} ${layout.axis}v4`),
+        svg("text.tick", attrs({ x, y: layout.axis + 17 }), time),
+      );
+    ticks.set(time, drawn.get(time) ?? draw());
   }
-  return elements;
+  return ticks;
 }
 
 /** Return a few evenly spaced times in a range, at multiples of 1, 2 or 5 times a power of ten. */
