@@ -138,3 +138,12 @@ def test_entry_is_shown_before_it_is_discarded():
     _move, taken, discarded, *_ = list_captions(scene, 2)
     assert taken.startswith("B hears Accept from A")
     assert discarded == "B hears Accept from C and discards Ship 7 from its log."
+
+
+@pytest.mark.ci
+def test_restart_is_told_by_the_fields_on_its_card():
+    shown = read_figures("05_replication")["Two commands, one log"]
+    at = shown.stops[-1]
+    crashed = shown.send(type="extend", run=shown.scene["run"], at=at, event={"kind": "crash", "node": 0})
+    scene = shown.send(type="continue", run=crashed["run"], at=at + 1, seed=1, event={"kind": "restart", "node": 0})
+    assert list_captions(scene, at + 1)[0].startswith("A restarts. It remembers log. ")

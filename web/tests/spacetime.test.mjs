@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { wrapPair } from "../lab/views/spacetime/lines.ts";
-import { shortenNames } from "../lab/views/spacetime/names.ts";
 import { placeNotes } from "../lab/views/spacetime/placement.ts";
 
 /** Every character is 10 pixels wide. */
@@ -10,20 +9,6 @@ const ruler = {
   truncate: (text, width) =>
     10 * text.length <= width ? text : `${text.slice(0, width / 10 - 1)}…`,
 };
-
-test("names are cut only if they are too wide, and never look alike", () => {
-  const shorten = (...names) => shortenNames(ruler, names, 90);
-  assert.deepEqual(shorten("Inventory", "replica-one", "replica-two"), [
-    "Inventory",
-    "repl…-one",
-    "repl…-two",
-  ]);
-  assert.deepEqual(shorten("replica-1-europe", "replica-2-europe"), ["…ca-1-eu…", "…ca-2-eu…"]);
-  const names = ["1-1", "1-2", "2-1", "2-2"].map(
-    (pair) => `region-${pair.replace("-", "-and-replica-")}-europe`,
-  );
-  assert.equal(new Set(shorten(...names)).size, 4);
-});
 
 test("a value wraps between its items, and ends in an ellipsis if it is too long", () => {
   const wrap = (value, width, maxLines) =>

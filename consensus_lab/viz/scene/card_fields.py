@@ -46,6 +46,8 @@ def select_card_fields(
             telling = _list_telling_fields(view_model, cls, changed[cls] | read[cls])
             first = sorted(telling, key=lambda name: name not in read[cls])[:MAX_CARD_FIELDS]
             shown = [name for name in telling if name in first]
+        elif "card_fields" not in vars(cls):  # Its base class chose them before the property was written.
+            shown += [name for name in view_model.defaults[cls] if name in read[cls] - {*shown, "role"}]
         cards.shown.append(shown)
         cards.telling.append(telling)
     return cards

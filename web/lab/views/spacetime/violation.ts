@@ -7,6 +7,7 @@ import type { Run } from "../../scene/run.ts";
 import type { Violation } from "../../scene/types.ts";
 import { clamp } from "../../shared/values.ts";
 import { drawLabel } from "../network/outline_shapes.ts";
+import { findViolation } from "../network/outline_selection.ts";
 import { attrs, circle, g, path, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { createMark } from "./item.ts";
@@ -15,16 +16,9 @@ import type { Layout, Viewport } from "./layout.ts";
 export const RING_RADIUS = 13;
 const BADGE_GAP = 6; // above the axis
 
-/** Return the violation to mark: the first, preferring the properties that the author names. */
-export function chooseViolation({ run, view, show, isDetailed }: Context) {
-  if (view === "ballots") return undefined;
-  // A figure may end before anyone decides. That isn't "stuck" if it's about other properties.
-  const ignoresTermination = show && !show.includes("Termination") && !isDetailed;
-  const violations = run.violations.filter(
-    ({ name, quiet }) => !quiet && !(ignoresTermination && name === "Termination"),
-  );
-  return violations.find(({ name }) => show?.includes(name)) ?? violations.at(0);
-}
+/** Return the violation to mark. */
+export const chooseViolation = (context: Context) =>
+  context.view === "ballots" ? undefined : findViolation(context, context.run.stepCount);
 
 /** Return the nodes that conflict, or else the one that takes the step. No step is to blame for a wait. */
 export function listCulprits(run: Run, { between, eventual, violated }: Violation) {
