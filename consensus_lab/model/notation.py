@@ -67,7 +67,7 @@ class Notation:
     def _override(self, value: Value, hint: Hint | None) -> str | None:
         """Return the text of a value, or None to leave it to `show`."""
         if self.is_node(value, hint):
-            return self.names[value]
+            return self.names[int(value)]
         if isinstance(value, Phrase):
             return " ".join(map(self.format, value))
         if isinstance(value, Message) and type(value).__str__ is Message.__str__:

@@ -11,7 +11,7 @@ import sys
 from annotationlib import Format, ForwardRef, get_annotations
 from collections.abc import Iterator
 from contextlib import suppress
-from functools import lru_cache
+from functools import lru_cache, reduce
 from textwrap import dedent
 from types import FunctionType
 from typing import Annotated, Any, NamedTuple, TypeAliasType, Union, get_args, get_origin
@@ -107,10 +107,17 @@ def _parse(annotation: Any, owner: type, depth: int) -> Hint | None:
     if not any(hints):
         return None
     if origin in (Union, Annotated):
-        return Hint(*(next(filter(None, options), options[0]) for options in zip(*filter(None, hints))))
+        return reduce(_merge, filter(None, hints))
     if origin is tuple and ... not in arguments:
         return Hint(parts=tuple(hints))
-    return Hint(False, *hints[:2])
+    return Hint(items=hints[0], values=hints[1] if len(hints) > 1 else None)
+
+
+def _merge(one: Hint, other: Hint) -> Hint:
+    """Return the hint for a value that has either of two types."""
+    return Hint(
+        one.is_node or other.is_node, one.items or other.items, one.values or other.values, one.parts or other.parts
+    )
 
 
 def _evaluate(annotation: str | ForwardRef | TypeAliasType, owner: type) -> Any:
