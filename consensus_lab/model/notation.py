@@ -72,4 +72,4 @@ class Notation:
             return " ".join(map(self.format, value))
         if isinstance(value, Message) and type(value).__str__ is Message.__str__:
             return self._format_message(value, self.read_fields(value), is_clear=True)
-        return None
+        return '""' if type(value) is str and not value else None

@@ -3,7 +3,7 @@
 from collections import deque
 from dataclasses import dataclass, field
 from enum import Enum, IntEnum
-from typing import NamedTuple
+from typing import Final, NamedTuple, NewType, TypedDict
 
 import pytest
 
@@ -90,6 +90,12 @@ def test_effects_show_the_part_that_changed(old, new, expected):
 
 type Request = tuple[int, NodeId]
 type Tree = dict[NodeId, Tree]
+type Table[T] = dict[NodeId, T]
+
+
+class Row(TypedDict):
+    owner: NodeId
+    count: int
 
 
 @pytest.mark.parametrize(
@@ -109,6 +115,12 @@ type Tree = dict[NodeId, Tree]
         (tuple[NodeId, ...], (0,), (0, 1, 2), "leader += (B, C)"),
         (list[Request], [], [(1, 1)], "leader += [(1, B)]"),
         (Request | None, None, (2, 0), "leader = (2, A)"),
+        (Final[NodeId], 0, 1, "leader = B"),
+        (NewType("Leader", NodeId), 0, 1, "leader = B"),
+        (Table[int], {}, {1: 2}, "leader[B] = 2"),
+        ("Mapping[NodeId, int]", {}, {1: 2}, "leader[B] = 2"),
+        (Row | None, None, {"owner": 1, "count": 1}, "leader = {owner: B, count: 1}"),
+        (list[NodeId] | dict[int, int], {}, {1: 2}, "leader[1] = 2"),
         (Tree, None, {0: {1: {}}}, "leader = {A: {B: {}}}"),
     ],
 )
@@ -197,7 +209,7 @@ def test_figures_name_the_same_things():
     assert [step["caption"].split(". Nothing")[0] for step in scene["steps"][1:]] == [
         "A receives State(pred=1, succs=[3, 0]) from C. It adds C to heard.",
         "A receives Suspect B from C. It sets members[B] to SUSPECT.",
-        "A receives Write 2 from C. It sets store[2] to x",
+        "A receives Write(slot=2) from C. It sets store[2] to x",
     ]
     assert scene["messages"][0][-1] == [{"word": "pred"}, "1", {"word": "succs"}, "[3, 0]"]
 

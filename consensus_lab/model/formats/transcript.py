@@ -145,9 +145,9 @@ class Transcript:
             if key not in new:
                 yield f"del {item}"
             elif key not in old:
-                yield f"{item} = {self._show(new[key], hint.values)}"
+                yield f"{item} = {self._show(new[key], hint.get_value(key))}"
             else:
-                yield from self._list_changes(item, old[key], new[key], hint.values)
+                yield from self._list_changes(item, old[key], new[key], hint.get_value(key))
 
     def _iter_changed_items(self, path: str, old: Value, new: Value, hint: Hint) -> Iterator[str]:
         """Yield the statements that turn one list or tuple into another, or nothing if it reads better whole."""

@@ -14,7 +14,7 @@ from consensus_lab.model.properties.definitions import Property, check_property
 from consensus_lab.model.properties.temporal import EveryStep, LeadsTo
 from consensus_lab.model.values import Value
 
-Reads = set[tuple[int, str]]  # each is a node and the name of a field, or "decided"
+Reads = set[tuple[int, str]]  # each is a node and the name of a field, "decided" or "up"
 
 
 def list_reads(prop: Property, before: Configuration, after: Configuration) -> Reads:

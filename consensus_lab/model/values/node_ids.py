@@ -8,18 +8,33 @@ says that the keys are nodes, and nothing else is. A record, such as a dataclass
 import ast
 import inspect
 import sys
+import typing
 from annotationlib import Format, ForwardRef, get_annotations
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from functools import lru_cache, reduce
+from functools import lru_cache
 from textwrap import dedent
-from types import FunctionType
-from typing import Annotated, Any, NamedTuple, TypeAliasType, Union, get_args, get_origin
+from types import FunctionType, NoneType
+from typing import (
+    Annotated,
+    Any,
+    Final,
+    NamedTuple,
+    NewType,
+    NotRequired,
+    Required,
+    TypeAliasType,
+    Union,
+    get_args,
+    get_origin,
+    is_typeddict,
+)
 
 from consensus_lab.model.introspection.source import parse_quietly, unwrap
 
 type NodeId = int
 
+TYPING_NAMES = vars(typing) | {"NodeId": NodeId}  # A module may import these only for a type checker.
 MAX_DEPTH = 10  # of an annotation, since an alias or a record can refer to itself
 
 
@@ -30,10 +45,15 @@ class Hint(NamedTuple):
     items: Hint | None = None  # each item of a collection, or key of a dict
     values: Hint | None = None  # each value of a dict
     parts: tuple[Hint | None, ...] = ()  # each position of a tuple
+    fields: tuple[tuple[str, Hint], ...] = ()  # each key of a TypedDict
 
     def get_item(self, position: int) -> Hint | None:
         """Return the hint for the item at a position."""
         return self.parts[position] if position < len(self.parts) else self.items
+
+    def get_value(self, key: object) -> Hint | None:
+        """Return the hint for a dict's value at a key."""
+        return dict(self.fields).get(key, self.values) if isinstance(key, str) else self.values
 
 
 NODE = Hint(is_node=True)
@@ -97,35 +117,42 @@ def _parse(annotation: Any, owner: type, depth: int) -> Hint | None:
         return NODE
     if not depth:
         return None
-    if isinstance(annotation, (str, ForwardRef, TypeAliasType)):
+    if isinstance(annotation, (str, ForwardRef, TypeAliasType, NewType)):
         return _parse(_evaluate(annotation, owner), owner, depth - 1)
     if isinstance(annotation, type):
-        return Hint() if read_hints(annotation, depth - 1) else None  # The record's own hints say where.
+        fields = read_hints(annotation, depth - 1)
+        return Hint(fields=tuple(fields.items()) if is_typeddict(annotation) else ()) if fields else None
     origin = get_origin(annotation)
+    if isinstance(origin, TypeAliasType):  # Its parameters could stand anywhere, so they are ignored.
+        return _parse(origin, owner, depth)
     arguments = get_args(annotation)
     hints = [_parse(argument, owner, depth - 1) for argument in arguments]
     if not any(hints):
         return None
-    if origin in (Union, Annotated):
-        return reduce(_merge, filter(None, hints))
+    if origin is Union:
+        return _merge(arguments, hints)
+    if origin in (Annotated, Final, Required, NotRequired):
+        return hints[0]
     if origin is tuple and ... not in arguments:
         return Hint(parts=tuple(hints))
     return Hint(items=hints[0], values=hints[1] if len(hints) > 1 else None)
 
 
-def _merge(one: Hint, other: Hint) -> Hint:
-    """Return the hint for a value that has either of two types."""
-    return Hint(
-        one.is_node or other.is_node, one.items or other.items, one.values or other.values, one.parts or other.parts
-    )
+def _merge(members: Sequence[Any], hints: Sequence[Hint | None]) -> Hint:
+    """Return the hint for a union. If its members disagree about a collection's items, none is taken for a node."""
+    shapes = {hint for member, hint in zip(members, hints) if hint != NODE and member not in (NoneType, int, str)}
+    shape = shapes.pop() if len(shapes) == 1 else None
+    return (shape or Hint())._replace(is_node=NODE in hints)
 
 
-def _evaluate(annotation: str | ForwardRef | TypeAliasType, owner: type) -> Any:
+def _evaluate(annotation: str | ForwardRef | TypeAliasType | NewType, owner: type) -> Any:
     """Return what an alias or a deferred annotation stands for, or None if it is invalid."""
     with suppress(Exception):
         if isinstance(annotation, TypeAliasType):
             return annotation.__value__
+        if isinstance(annotation, NewType):
+            return annotation.__supertype__
         reference = ForwardRef(annotation) if isinstance(annotation, str) else annotation
-        namespace = {"NodeId": NodeId} | getattr(sys.modules.get(owner.__module__), "__dict__", {})
+        namespace = TYPING_NAMES | getattr(sys.modules.get(owner.__module__), "__dict__", {})
         return reference.evaluate(locals=namespace, format=Format.FORWARDREF)
     return None

@@ -8,7 +8,7 @@ and servers apply each number once (`state_machines.ExactlyOnce`).
 from dataclasses import is_dataclass
 
 from consensus_lab import Message, Node, NodeId, ProtocolError
-from consensus_lab.model.values.text import Verbatim
+from consensus_lab.model.values.text import Phrase
 
 
 class Request(Message):
@@ -108,10 +108,8 @@ class Client(Node):
 
     @staticmethod
     def format_field(name, value):
-        """Show `answers` without serial numbers, and no command or answer as a ballot."""
-        if name == "answers":
-            return [Verbatim((command, "→", answer)) for _, command, answer in value]
-        return Verbatim((value,)) if name in ("command", "answer") and type(value) is tuple else value
+        """Show `answers` without serial numbers."""
+        return [Phrase((command, "→", answer)) for _, command, answer in value] if name == "answers" else value
 
 
 Client._splits_tuples = True  # This is set here to keep it out of the code that figures show.

@@ -83,11 +83,12 @@ class BallotTable:
             return {}
         records = self._view_model.run.message_records
         uses = [(record.sent, getattr(record.envelope.message, "ballot", None)) for record in records]
-        uses += [(step, fields.get("ballot")) for step, _, fields in self._view_model.iter_fields(self.acceptors)]
+        held = [(step, fields.get("ballot")) for step, _, fields in self._view_model.iter_fields(self.acceptors)]
+        # In a field, a pair with round 0 stands for "no ballot yet", as None and 0 do.
+        uses += [(step, ballot) for step, ballot in held if not (is_int_pair(ballot) and ballot < (1,))]
         first_steps: dict[Value, int] = {}
         for step, ballot in uses:
-            # Skip the values that stand for "no ballot yet", such as None, 0 and a pair with round 0.
-            if ballot and not (is_int_pair(ballot) and ballot < (1,)):
+            if ballot:
                 key = freeze(ballot)
                 first_steps[key] = min(step, first_steps.get(key, step))
         return first_steps

@@ -25,7 +25,8 @@ def tell_evidence(view_model: RunViewModel, prop: Property, step: int, reads: Se
     if isinstance(prop, LeadsTo):
         is_stuck = omit_delivered(view_model.run).is_quiescent()
         clauses.append("nothing more can happen" if is_stuck else "this can go on forever")
-    return ", and ".join(clauses) if len(clauses) < 3 else join_phrases(clauses)
+    *leading, last = clauses or [""]
+    return f"{'; '.join(leading)}{';' if len(leading) > 1 else ','} and {last}" if leading else last
 
 
 def _format(view_model: RunViewModel, step: int, node: int, name: str) -> str:
@@ -37,6 +38,8 @@ def _format(view_model: RunViewModel, step: int, node: int, name: str) -> str:
 def _tell_fact(nodes: list[str], name: str, old: str, new: str) -> str:
     subject = join_phrases(nodes)
     verb = "has" if len(nodes) == 1 else "have"
+    if name == "up" and new == "none":  # It isn't a field, and is listed only if the node has crashed.
+        return f"{subject} {'is' if len(nodes) == 1 else 'are'} down"
     if old != new:
         return f"{name} goes from {old} to {new} at {subject}"
     if name == "decided":

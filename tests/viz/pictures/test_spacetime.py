@@ -92,7 +92,7 @@ def test_only_a_delivered_message_reaches_its_receiver():
 
 def test_deliveries_and_violations_are_labeled_at_their_steps():
     labels = {text.get_text(): text.xy[0] for text in plot(build_eventful_run()).texts if not text.arrow_patch}
-    assert labels == {"Tell": 2, "Agreement violated": 5, "Validity violated": 5}
+    assert labels == {"Tell": 2, "Agreement violated": 5}, "nobody has asked about Validity"
 
 
 VOTE = System(MajorityVote, 3, {A: "red", B: "blue"})

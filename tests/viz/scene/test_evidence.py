@@ -55,6 +55,31 @@ def test_violation_is_explained_by_what_the_property_reads(prop, why, reads):
     assert scene["properties"][0].get("reads") == reads
 
 
+def test_crash_that_a_property_reads_is_told():
+    prop = never(lambda c: c[0].payments and not c[1].up, name="P")
+    scene = build_scene(explore(System(Wallet, 2, {0: 7}, crashes=1), properties=[prop]).results["P"].run)
+    assert scene["ending"] == "“P” is violated: A has payments 1, and B is down."
+
+
+def test_violation_at_the_start_is_told():
+    run = explore(System(Wallet, 1), properties=[never(lambda c: c[0].balance, name="P")]).results["P"].run
+    assert build_scene(run)["moments"] == [(0, "The run starts here. “P” is violated: A has balance 5.")]
+
+
+def test_ending_names_the_field_that_changed_last():
+    class Settles(Wallet):
+        is_settled: bool = False
+
+        def propose(self, amount):
+            super().propose(amount)
+            self.set_timer("settle")
+
+        def timeout(self, name):
+            self.is_settled = True
+
+    assert "is_settled is True at every node" in build_scene(simulate(System(Settles, 2, {0: 1, 1: 1})))["ending"]
+
+
 def test_report_quotes_the_name_of_a_condition():
     prop = always(money_is_conserved)
     assert (

@@ -1,7 +1,8 @@
 """Give a short name to each ballot of a run, such as "1A" for ``(1, 0)``.
 
 A protocol has ballots if a node's or a message's field called ``ballot`` or ``promised`` is annotated
-``tuple[int, NodeId]``. A pair that is ever held there prints as a ballot wherever else it occurs too.
+``tuple[int, NodeId]``. A pair that is ever held there prints as a ballot in any field of those names, and at the start
+of a tuple, which is how a vote is kept.
 """
 
 from collections.abc import Iterator, Sequence
@@ -18,13 +19,21 @@ BALLOT = Hint(parts=(None, NODE))
 
 
 def name_ballots(run: Run, names: Sequence[str]) -> dict[Value, Chips]:
-    """Return how to print each ballot: as "1A", or as "1 Ada" if any name is longer. Round 0 means no ballot."""
+    """Return how to print each ballot: as "1A", or as "1 Ada" if any name is longer.
+
+    A pair with round 0 means no ballot, unless a message is sent with it.
+    """
     pairs = set(filter(is_int_pair, _iter_annotated(run)))
+    sent = {
+        ballot
+        for record in run.message_records
+        if is_int_pair(ballot := getattr(record.envelope.message, "ballot", None))
+    }
     proposers = {node for _, node in pairs if 0 <= node < len(names)}
     separator = "" if all(len(names[node]) == 1 for node in {*run.system.servers, *proposers}) else " "
     ballots: dict[Value, Chips] = {(0, 0): NONE} if pairs else {}
     for round, node in pairs:
-        if round <= 0:
+        if round <= 0 and (round, node) not in sent:
             ballots[round, node] = NONE
         elif node in proposers:
             ballots[round, node] = [f"{round}{separator}{names[node]}"]

@@ -14,7 +14,7 @@ MAJORITY_VOTE = Listing(
     chapter="02_voting",
     title="Majority voting",
     scope="3 or 4 nodes, with duplicates or a crash",
-    context="from consensus_lab import Message, Node",
+    context="from consensus_lab import Message, Node, NodeId",
     requirements=(
         create_case(
             SAFETY,
@@ -56,7 +56,7 @@ TIE_BREAK_VOTE = Listing(
     chapter="02_voting",
     title="The tie-break",
     scope="3 nodes, with a crash or a slow node",
-    context="from consensus_lab import Message, Node\n"
+    context="from consensus_lab import Message, Node, NodeId\n"
     "from consensus_lab.protocols.voting.majority import MajorityVote, Voted, VoteFor",
     requirements=(
         create_case(SAFETY, "when nothing fails", timeouts=0, sometimes=OUTCOMES),
