@@ -5,6 +5,7 @@ For the whole idea in one file, read ``tests/model/reference.py`` first. Here, f
 - `introspection`: reads users' code, and copes with notebook cells that are run again.
 - `values`: how the values in fields and messages are copied, ordered, compared and printed.
 - `messages`, `network`, `node`, `events` and `parameters`: what a protocol is made of, and what can happen to it.
+- `notation`: how a protocol asks for its values to be written.
 - `engine`: takes one step.
 - `configuration` and `system`: the same, as users see it.
 - `properties`: what a run must satisfy.
