@@ -22,6 +22,7 @@ from consensus_lab import (
     simulate,
     verdict,
 )
+from consensus_lab.protocols import Client, Raft
 from consensus_lab.viz.scene.build import build_scene
 from tests.model.small import DecidesEach
 
@@ -144,6 +145,11 @@ def test_format_field_reaches_the_transcript(hook, message, effect):
 
     run = simulate(System(Formatted, 3, {2: "go"}, network="fifo"))
     assert f"C → A {message}" in str(run) and run.effects(4) == [effect]
+
+
+def test_formatted_log_is_told_entry_by_entry():
+    text = str(simulate(System([Raft] * 3 + [Client], proposals={3: ("a", "b")}), until=40))
+    assert "log += [T1 Entry(client=D, serial=2, command=b)]" in text and "match_index[B] = 2" in text
 
 
 class State(Message):

@@ -13,6 +13,7 @@ differs, which is named by a *path* such as ``log[2].term``. `Notation` writes t
 
 from collections import deque
 from collections.abc import Iterator, Sequence
+from copy import copy
 
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
@@ -93,21 +94,17 @@ class Transcript:
     def _list_field_changes(self, node: int, name: str, before: Configuration, after: Configuration) -> list[str]:
         """Describe how a field changed as ``format_field`` shows it, or as it is if that hides the change."""
         hint = self._get_hint(node, name)
-        read = Configuration.field if self._notation.hooks else Configuration.read_field  # A hook may change it.
-        old = read(before, node, name) if before.has_fields(node, name) else None
-        new = read(after, node, name)
-        old_shown, _ = self._notation.substitute(name, old, hint)
-        new_shown, shown_hint = self._notation.substitute(name, new, hint)
-        try:
-            return self._list_changes(name, old_shown, new_shown, shown_hint) or self._list_changes(
-                name, old, new, hint
-            )
-        except ProtocolError:  # A hook can return something that no field could hold.
-            return [f"{name} = {self._show(new_shown)}"]
+        old = before.read_field(node, name) if before.has_fields(node, name) else None
+        new = after.read_field(node, name)
+        if self._notation.hooks:
+            old_shown, _ = self._notation.substitute(name, copy(old), hint)  # A hook may sort it in place.
+            if changes := self._list_changes(name, old_shown, *self._notation.substitute(name, copy(new), hint)):
+                return changes
+        return self._list_changes(name, old, new, hint)
 
     def _list_changes(self, path: str, old: Value, new: Value, hint: Hint | None) -> list[str]:
         """Describe how the value at `path` changed: part by part, unless that takes longer than its new value."""
-        if strict_equal(old, new):
+        if _is_same(old, new):
             return []
         has_parts = type(old) is type(new) and not isinstance(new, Phrase)
         parts = list(self._iter_changed_parts(path, old, new, hint or NO_HINT)) if has_parts else []
@@ -164,10 +161,20 @@ class Transcript:
         elif removed == 0:  # log[1] = c
             for i in range(start, len(new)):
                 yield from self._list_changes(f"{path}[{i}]", old[i], new[i], hint.get_item(i))
-        elif removed > 0 and all(map(strict_equal, old[start + removed :], new[start:])):  # del log[1:3]
+        elif removed > 0 and all(map(_is_same, old[start + removed :], new[start:])):  # del log[1:3]
             yield f"del {path}[{start}:{start + removed}]" if removed > 1 else f"del {path}[{start}]"
         elif start:  # log[1:] = [c, d]
             yield f"{path}[{start}:] = {self._show(new[start:], rest)}"
+
+
+def _is_same(old: Value, new: Value) -> bool:
+    """Like `strict_equal`, but also for what ``format_field`` returns, which no field may be able to hold."""
+    if type(old) is type(new) and type(new) in (Phrase, list):
+        return len(old) == len(new) and all(map(_is_same, old, new))
+    try:
+        return strict_equal(old, new)
+    except ProtocolError:
+        return old == new
 
 
 def _indent_output(output: str) -> list[str]:
@@ -177,6 +184,6 @@ def _indent_output(output: str) -> list[str]:
 def _count_common_prefix(old: Sequence[Value], new: Sequence[Value]) -> int:
     """Return the number of items at the start of two sequences that are the same."""
     for position, (old_item, new_item) in enumerate(zip(old, new)):
-        if not strict_equal(old_item, new_item):
+        if not _is_same(old_item, new_item):
             return position
     return min(len(old), len(new))
