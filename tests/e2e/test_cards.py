@@ -59,7 +59,7 @@ def read(page, selector):
 
 def test_card_shows_the_fields_that_change(auction):
     page = auction(1)
-    assert read(page, ".node[data-node='2']") == ["C auctioneer highest 2 winner blue"]
+    assert read(page, ".node[data-node='2']") == ["C id 2 auctioneer highest 2 winner blue"]
     assert read(page, ".field.changed") == ["highest 2", "winner blue"]
     assert [node.get_attribute("data-node") for node in page.locator(".node.focus").all()] == ["2"]
 
@@ -67,7 +67,7 @@ def test_card_shows_the_fields_that_change(auction):
 def test_author_chooses_the_fields(show):
     page = show(Figure(LATE_BID, moments=MOMENTS, fields={"A": ["unused"], "B": [], "C": ["winner"]}, still=1))
     page.locator(".cl-cards").wait_for()
-    assert read(page, ".node") == ["A unused 0", "B", "C winner blue"]
+    assert read(page, ".node") == ["A id 0 unused 0", "B id 1", "C id 2 winner blue"]
 
 
 def test_slow_message_waits(auction):
@@ -85,7 +85,7 @@ def test_ignored_message_stops_at_the_field_that_it_failed(auction):
 
 def test_crash_is_written_on_the_card(auction):
     page = auction(3)
-    assert read(page, ".node[data-state=crashed]") == ["A crashed highest 0 winner none"]
+    assert read(page, ".node[data-state=crashed]") == ["A id 0 crashed highest 0 winner none"]
     assert page.locator(".node[data-state=crashed]").get_attribute("data-node") == "0"
 
 
@@ -143,7 +143,7 @@ def test_crash_erases_the_fields_that_are_not_on_disk(show):
 
     run = Script(System(Saving, 3, {B: "blue"}, crashes=1)).propose(B, "blue").deliver(B, C, Bid).crash(C).run
     page = show(Figure(run, moments=[("end", "C crashes.")]))
-    assert read(page, ".node[data-state=crashed]") == ["C crashed highest erased winner blue"]
+    assert read(page, ".node[data-state=crashed]") == ["C id 2 crashed highest erased winner blue"]
     assert page.locator(".node[data-state=crashed] .field:has(.disk)").get_attribute("data-field") == "winner"
 
 
