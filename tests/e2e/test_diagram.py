@@ -152,6 +152,23 @@ def test_unnarrated_diagram_labels_every_arrow_where_it_stays(show, axe, width):
     expect(labels).to_have_count(0)
 
 
+@pytest.mark.parametrize("width", [900, 390])
+def test_label_has_dots_on_its_own_arrow(show, width):
+    page = show(**build_overtaking(), width=width)
+    expect(page.locator(".anchor")).to_have_count(6)
+    assert page.locator(".anchor").evaluate_all("""dots => dots.every(dot => {
+        const arrow = document.querySelector(`.arr[data-m="${dot.parentElement.dataset.m}"] .grab`);
+        return arrow.isPointInStroke(new DOMPoint().matrixTransform(arrow.getCTM().inverse().multiply(dot.getCTM())));
+    })""")
+
+
+def test_equally_long_steps_are_equally_wide(show):
+    page = show(**build_overtaking())
+    expect(page.locator(".tick").first).to_have_text("0")
+    first, second, third = (float(tick.get_attribute("x")) for tick in page.locator(".tick").all()[:3])
+    assert second - first == pytest.approx(third - second, abs=0.5)
+
+
 def test_message_in_flight_stops_just_short_of_its_receiver(show):
     page = show(**build_overtaking())
     ring = page.locator(".arr:has(.open) .ring").bounding_box()

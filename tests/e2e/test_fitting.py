@@ -92,6 +92,12 @@ class Sender(Server):
             self.send(1, Token(value))
 
 
+class Logger(Server):
+    def propose(self, value):
+        self.log.append(value)
+        self.send(1, Token("x"))
+
+
 def test_pill_that_has_no_room_keeps_its_name(show):
     run = simulate(System(Sender, 12, dict.fromkeys(range(12), "VALUE")))
     figure = Figure(run, view="ring", moments=[("A -> B Token", "It arrives.", ["Token"])])
@@ -99,6 +105,14 @@ def test_pill_that_has_no_room_keeps_its_name(show):
     page = show(figure, width=390, reduced_motion="reduce")
     page.locator(".cl-ring").wait_for()
     assert read(page, ".msg:not(.bare)")[:2] == ["Token", "…"]
+
+
+def test_logs_on_a_phone_say_whose_message_it_is_and_who_has_crashed(show):
+    system = System(Logger, 3, {0: ENTRY}, names=["Primary", "Backup 1", "Backup 2"])
+    page = show(Figure(simulate(system, faults=[(0, Crash(2))]), view="logs"), width=390, reduced_motion="reduce")
+    page.locator(".cl-logs").wait_for()
+    assert {"Primary → Backup 1", "crashed"} <= set(read(page, ""))
+    assert find_defects(page.locator(".cl-picture")) == []
 
 
 def test_text_is_drawn_and_measured_without_ligatures(draw):

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { shortenNames, wrapText } from "../lab/shared/fitting.ts";
+import { abbreviateNames, shortenNames, splitLongWords, wrapText } from "../lab/shared/fitting.ts";
 
 const within = (length) => (text) => [...text].length <= length;
 
@@ -34,4 +34,22 @@ test("names differ at any width", () => {
   const names = ["eu-west-1-db", "eu-east-1-db", "eu-west-2-db", "eu", "Boston", "Berlin"];
   for (let length = 0; length < 13; length++)
     assert.equal(new Set(shortenNames(names, within(length))).size, names.length);
+});
+
+test("only a long word of a caption may break after a parenthesis or an equals sign", () => {
+  assert.deepEqual(splitLongWords("A sets x=1 in Put(x=1)."), ["A sets x=1 in Put(x=1)."]);
+  assert.deepEqual(splitLongWords("A sends Accept(ballot=Ballot(), x=1)."), [
+    "A sends Accept(",
+    "ballot=",
+    "Ballot(), x=1).",
+  ]);
+});
+
+test("names that don't fit become the briefest initials that differ", () => {
+  const abbreviate = (...names) => abbreviateNames(names, within(4));
+  assert.deepEqual(abbreviate("Learner", "Acc1"), ["L", "Acc1"]);
+  assert.deepEqual(abbreviate("Backup 1", "Backup 12"), ["B1", "B12"]);
+  assert.deepEqual(abbreviate("us-east", "us-west"), ["ue", "uw"]);
+  assert.deepEqual(abbreviate("Plato", "P"), ["Pl", "P"]);
+  assert.deepEqual(abbreviate("serverx", "servery"), ["se…x", "se…y"]);
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { wrapPair } from "../lab/views/spacetime/lines.ts";
-import { placeNotes } from "../lab/views/spacetime/placement.ts";
+import { findEdgePoints, placeNotes } from "../lab/views/spacetime/placement.ts";
 
 /** Every character is 10 pixels wide. */
 const ruler = {
@@ -22,10 +22,20 @@ test("a value wraps between its items, and ends in an ellipsis if it is too long
   assert.deepEqual(wrap("[unbreakable, 1]", 100, 3), ["acks", "[unbreaka…"]);
 });
 
+test("a long name wraps at an underscore, unless that would cut its value", () => {
+  const wrap = (value, maxLines) =>
+    wrapPair(ruler, ["muted", "last_seen_term"], ["strong", value], 100, maxLines).map((line) =>
+      line.map(([_style, text]) => text).join(" "),
+    );
+  assert.deepEqual(wrap("0", 2), ["last_seen_", "term 0"]);
+  assert.deepEqual(wrap("12345678", 3), ["last_seen_", "term", "12345678"]);
+  assert.deepEqual(wrap("12345678", 2), ["last_seen…", "12345678"]);
+});
+
 const createNote = (x) => ({
   forms: [
-    { width: 100, height: 10 },
-    { width: 20, height: 10 },
+    { width: 100, height: 10, maxCrossings: 2 },
+    { width: 20, height: 10, maxCrossings: 2 },
   ],
   listPlaces: () => [{ x, y: 0, cost: 0 }],
 });
@@ -44,4 +54,17 @@ test("a note covers no obstacle, and few lines", () => {
   const strokes = [70, 120, 130].map((x) => ({ start: { x, y: -50 }, end: { x, y: 50 } }));
   assert.deepEqual(listWidths([createNote(100)], { strokes }), [20]);
   assert.deepEqual(listWidths([createNote(100)], { strokes: strokes.slice(1) }), [100]);
+});
+
+test("a note takes a shorter form where a longer one would mislead", () => {
+  const getCost = ({ width }) => (width > 50 ? Infinity : 0);
+  assert.deepEqual(listWidths([{ ...createNote(100), getCost }]), [20]);
+});
+
+test("a note's dots are where its arrow crosses its edge", () => {
+  const stroke = { start: { x: 10, y: -64 }, end: { x: 10, y: 64 } };
+  assert.deepEqual(findEdgePoints(stroke, { x: 0, y: 0, width: 100, height: 20 }, 9), [
+    { x: 10, y: -10 },
+    { x: 10, y: 10 },
+  ]);
 });

@@ -5,6 +5,7 @@ type Fits = (line: string) => boolean;
 /** Where a line may end, best first: after a comma, a space, other punctuation, or anything. */
 const BREAKS = [/, /g, / /g, /[=([{_/-]/g, /./gsu];
 const MAX_LINE_LENGTH = 200; // in characters
+const LONG_WORD = 20;
 
 /**
  * Break a text into at most `maxLines` lines. It takes worse breaks only if that shows more of the
@@ -53,6 +54,36 @@ export function cut(text: string, fits: Fits, tail = "") {
   const take = (count: number) => characters.slice(0, count).join("");
   const count = findMost(1, characters.length, (count) => fits(`${take(count)}…${tail}`));
   return `${take(count).trimEnd()}…${tail}`;
+}
+
+/** Split a text where a long word may break, as in "Accept(", "ballot=" and "Ballot(". */
+export function splitLongWords(text: string) {
+  const parts = [""];
+  for (const word of text.split(/(?<= )/)) {
+    const [first, ...rest] = word.length > LONG_WORD ? word.split(/(?<=[(=])(?=[^ )=])/) : [word];
+    parts.push(parts.pop() + first, ...rest);
+  }
+  return parts;
+}
+
+/** Ways to abbreviate a name, briefest first. "Backup server 2" is B, B2, Bs2, Ba and Bac. */
+const ABBREVIATIONS = [
+  /^./gu,
+  /^.|\d+$/gu,
+  /\d+|(?<!\p{L})\p{L}|(?<=\p{Ll})\p{Lu}/gu,
+  /^..?/gu,
+  /^.{1,3}/gu,
+];
+
+/** Replace the names that don't fit by their initials, or else cut them, so that they still differ. */
+export function abbreviateNames(names: string[], fits: Fits) {
+  for (const pattern of ABBREVIATIONS) {
+    const short = names.map((name) =>
+      fits(name) ? name : (name.match(pattern)?.join("") ?? name),
+    );
+    if (new Set(short).size === new Set(names).size && short.every(fits)) return short;
+  }
+  return shortenNames(names, fits);
 }
 
 /**

@@ -7,6 +7,7 @@
  */
 
 import { type ComponentChildren, toChildArray } from "preact";
+import { splitLongWords } from "../shared/fitting.ts";
 
 function getText(children: ComponentChildren): string {
   const parts = toChildArray(children).map((child) =>
@@ -14,6 +15,8 @@ function getText(children: ComponentChildren): string {
   );
   return parts.join("");
 }
+
+const addBreaks = (text: string) => splitLongWords(text).map((part, i) => [i > 0 && <wbr />, part]);
 
 interface Props {
   class?: string;
@@ -28,7 +31,7 @@ export function Text(props: Props) {
   return (
     <span class={props.class}>
       <span key={text} translate>
-        {props.children}
+        {typeof props.children === "string" ? addBreaks(text) : props.children}
       </span>
     </span>
   );

@@ -75,8 +75,9 @@ export function fitBadge(context: Context, node: number, width: number) {
  * Return the words in a card's header, which may be none. Unlike the ring, a card doesn't show a
  * status such as "voted red", because one of its fields says that already.
  */
-export function getStatus({ run, roles, isBrief }: Context, node: number, state: NodeState) {
-  if (isBrief) return "";
+export function getStatus(context: Context, node: number, state: NodeState) {
+  const { run, roles, isBrief, isUnnarrated } = context;
+  if (isBrief) return state.state === "crashed" && isUnnarrated ? state.status : "";
   if (state.state === "crashed" || state.state === "decided") return state.status;
   if (roles?.[node]) return roles[node];
   if (state.status === "leader") return state.status;
@@ -90,7 +91,7 @@ export function getStatus({ run, roles, isBrief }: Context, node: number, state:
  * under it, if a long name or an ID leaves no room for a word.
  */
 export function layOutHeader(context: Context, node: number, state: NodeState, width = Infinity) {
-  const { ruler } = context;
+  const { ruler, isBrief } = context;
   const words = getStatus(context, node, state);
   // Split a status such as "decided red", so that the value becomes a chip in its own color.
   const decision = words.match(/^decided (?<value>.*)/s)?.groups?.value;
@@ -100,7 +101,10 @@ export function layOutHeader(context: Context, node: number, state: NodeState, w
   const termWidth = term.length ? measureChips(ruler, term) + 8 : 0;
   const nameWidth = fitBadge(context, node, width).width + measureId(context, node);
   const roomBeside = width - nameWidth - HEADER_SPACING - termWidth;
-  const isCrowdedOut = nameWidth > BADGE.minWidth && (!!words || term.length > 0);
+  const isStacked = isBrief && !!words; // A brief card grows down rather than across.
+  const isCrowdedOut = isStacked || (nameWidth > BADGE.minWidth && (!!words || term.length > 0));
+  const statusWidth = measureChips(ruler, status);
+  const textWidth = isStacked ? Math.max(nameWidth, statusWidth) : nameWidth + statusWidth;
   const isBelow = isCrowdedOut && status.some((chip) => measureChips(ruler, [chip]) > roomBeside);
   const room = isBelow ? width - HEADER_SPACING - termWidth : Math.max(roomBeside, 2);
   return {
@@ -109,7 +113,7 @@ export function layOutHeader(context: Context, node: number, state: NodeState, w
     room,
     left: isBelow ? PADDING : nameWidth + 13,
     top: isBelow ? LINE_HEIGHT : 0,
-    naturalWidth: nameWidth + HEADER_SPACING + termWidth + measureChips(ruler, status) + 2,
+    naturalWidth: textWidth + HEADER_SPACING + termWidth + 2,
   };
 }
 

@@ -72,7 +72,7 @@ export function createLogs(context: Context): Board {
     run.logs!.servers.includes(node) && !isService ? Math.max(height, entryHeight) : height,
   );
   const dockPitch = isDocked
-    ? DOCK_PITCH + (countMostPillLines(context, maxPillWidth) - 1) * LINE_HEIGHT
+    ? DOCK_PITCH + (countMostPillLines(context, maxPillWidth, true) - 1) * LINE_HEIGHT
     : 0;
   const { top, gap, dockHeight, hasKey } = divideHeight(context, rowHeights, dockPitch);
 

@@ -41,7 +41,7 @@ export type MessageShape = ReturnType<typeof createMessage>;
 export function createMessage(context: Context, board: Board, message: Message, curve: Curve) {
   const { run } = context;
   const { id, slot, symbol } = message;
-  const text = getPillText(context, message, board.isCramped);
+  const text = getPillText(context, message, board.isCramped, !!board.table?.dockTop);
   const whole = drawPill(context, text, board.maxPillWidth);
   const isTall = countPillLines(context.ruler, text, board.maxPillWidth) > 1;
   const briefText = { label: message.label, content: [{ word: "…" }] };
@@ -110,24 +110,31 @@ export function createMessage(context: Context, board: Board, message: Message, 
 }
 
 /** Return the number of lines in the tallest pill of a run. */
-export const countMostPillLines = (context: Context, maxWidth: number) =>
+export const countMostPillLines = (context: Context, maxWidth: number, isDocked = false) =>
   context.run.messages.reduce(
     (most, message) =>
-      Math.max(most, countPillLines(context.ruler, getPillText(context, message), maxWidth)),
+      Math.max(
+        most,
+        countPillLines(context.ruler, getPillText(context, message, false, isDocked), maxWidth),
+      ),
     1,
   );
 
 function getPillText(
-  { run, timing, isGame, isDetailed }: Context,
+  context: Context,
   message: Message,
-  isCramped = false,
+  isCramped: boolean | undefined,
+  isDocked: boolean,
 ): PillText {
-  if (isCramped || (isRaftMessage(message) && !isDetailed))
-    return abbreviate(message, timing.stops);
-  if (!isGame) return message;
-  // In a game, a pill may be far from its route, so it names its receiver.
-  const receiver = { word: `→ ${run.names[message.to]}` };
-  return { label: message.label, content: [...message.content, receiver] };
+  const { run, timing, isGame, isDetailed } = context;
+  const isAbbreviated = isCramped || (isRaftMessage(message) && !isDetailed);
+  const { label, content } = isAbbreviated ? abbreviate(message, timing.stops) : message;
+  const append = (word: string) => ({ label, content: [...content, { word }] });
+  // In a game, a pill may be far from its route. In a dock it is, and only a caption can say whose.
+  if (isGame && !isAbbreviated) return append(`→ ${run.names[message.to]}`);
+  if (isDocked && context.isUnnarrated)
+    return append(`${run.names[message.from]} → ${run.names[message.to]}`);
+  return { label, content };
 }
 
 /** Create a message's arrow: solid where it has been, and dotted where it is going. */

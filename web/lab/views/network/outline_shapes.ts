@@ -127,5 +127,6 @@ export function drawLabel(ruler: Ruler, text: string, { sign, maxWidth, zoom = 1
     sign && g(attrs({ transform: translate(17, height / 2) }), signDisc(sign, 10)),
     lines.map((line, row) => svg("text", attrs({ x: indent, y: 18 + lineHeight * row }), line)),
   );
-  return { el, width: zoom * width, height: zoom * height };
+  const isWhole = lines.every((line, row) => line === wrapped[row]);
+  return { el, width: zoom * width, height: zoom * height, isWhole };
 }

@@ -25,6 +25,7 @@ const COLUMN_PADDING = 4;
 const MIN_WIDTH_FOR_COUNT = 220; // of a column
 /** The room that a label needs around it in order to stay at its anchor. */
 const CLEARANCE = { majority: 2, violation: 8 };
+const WRAPPED_SHARES = [0.5, 0.55, 0.6, 0.65, 0.7, 0.8]; // of its width; the narrowest is the most even
 const PILL_WIDTH = 110; // the room to leave for the label of a message
 const SIGN_RADIUS = 15;
 const SIGN_BOX_SIZE = 32;
@@ -75,20 +76,19 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
     const column = columns.get(outline);
     if (!column) continue;
 
-    const label = drawLabel(context.ruler, getLabelText(outline, column), {
-      sign: outline.sign,
-      maxWidth: column.width - 2 * COLUMN_PADDING,
-      zoom: board.labelZoom,
-    });
     const obstacles = [...board.obstacles, ...reserveRoutes(run, board, focus, outline)];
-    const { box, isAtAnchor } = placeLabel(label, outline, column, board, obstacles);
+    const options = drawLabelForms(context, board, outline, column).map((label) => ({
+      label,
+      ...placeLabel(label, outline, column, board, obstacles),
+    }));
+    const { label, box, isAtAnchor } = options.find((each) => each.isAtAnchor) ?? options[0];
     inFront.push(g(style, attrs({ transform: translate(box.x, box.y) }), label.el));
     boxes.push(box);
 
     // If a violation's label has to leave its line, its symbol stays there. A bare line would look
     // like a message, so a picture with one badge does without both.
     const { sign, anchor, line } = outline;
-    if (!line || (context.hasOneBadge && !isAtAnchor)) continue;
+    if (!line || (context.isUnnarrated && !isAtAnchor)) continue;
     shape.prepend(line);
     if (sign && anchor && !isAtAnchor) {
       const position = attrs({ transform: translate(anchor.x, anchor.y) });
@@ -152,6 +152,17 @@ function assignColumns(outlines: ShapedOutline[], picture: Size) {
     columns.set(outline, { left: PICTURE_MARGIN + width * i, width });
   }
   return columns;
+}
+
+/** Draw an outline's label. A picture's only badge may also wrap, in order to stay on its line. */
+function drawLabelForms(context: Context, board: Board, outline: ShapedOutline, column: Column) {
+  const text = getLabelText(outline, column);
+  const draw = (maxWidth: number) =>
+    drawLabel(context.ruler, text, { sign: outline.sign, maxWidth, zoom: board.labelZoom });
+  const label = draw(column.width - 2 * COLUMN_PADDING);
+  if (!context.isUnnarrated || !outline.line) return [label];
+  const wrapped = WRAPPED_SHARES.map((share) => draw(share * label.width));
+  return [label, ...wrapped.filter(({ isWhole }) => isWhole)];
 }
 
 /** Return a label's text. In a narrow column, "red wins: 3 of 5" becomes "red wins". */

@@ -8,14 +8,14 @@
 
 import { chipsText, chipText, isWord } from "../../scene/chips.ts";
 import type { NodeState } from "../../scene/types.ts";
-import { shortenNames, wrapText } from "../../shared/fitting.ts";
+import { abbreviateNames, shortenNames, wrapText } from "../../shared/fitting.ts";
 import { fixRows, getCandidates, listReadFields, shareRows } from "../fields.ts";
 import { addMachineState, getField, listDistinctStates } from "../nodes.ts";
 import type { Context } from "../view.ts";
 
 export const ROOM_PER_LINE = 17;
 const MIN_WIDTH = 86;
-const FONT_SIZE = 13;
+export const FONT_SIZE = 13;
 const MAX_NODES = { withStatus: 9, withFields: 12 }; // as in figure.py
 const MAX_CHOSEN_FIELDS = 2; // of a class's `card_fields`
 const IDLE_STATUSES = ["undecided", "running"]; // These say nothing, and so aren't shown.
@@ -39,7 +39,7 @@ interface Limits {
 export type Labels = ReturnType<typeof layOutLabels>;
 
 /** Return a test of whether a name fits in a node's circle, in the smaller font. */
-export const fitsInCircle = ({ run, ruler }: Context, radius: number) =>
+const fitsInCircle = ({ run, ruler }: Context, radius: number) =>
   ruler.within(2 * radius - (run.ids ? 8 : 4), 12, 650);
 
 export function layOutLabels(context: Context, limits: Limits) {
@@ -106,6 +106,11 @@ export function layOutLabels(context: Context, limits: Limits) {
 
   return {
     fields,
+    /** What each circle says. */
+    names: (hasFullNames ? abbreviateNames : shortenNames)(
+      run.names,
+      fitsInCircle(context, radius),
+    ),
     getLines,
     /** Whether the labels say more than a short status. */
     hasDetails: hasFullNames || mostLines > 0 || width > MIN_WIDTH,

@@ -5,13 +5,12 @@
  */
 
 import type { Focus, NodeState } from "../../scene/types.ts";
-import { shortenNames } from "../../shared/fitting.ts";
 import { classes } from "../../shared/values.ts";
 import type { Box } from "../boxes.ts";
 import { describeNode, formatId, getTag, nodeButton, updateNodeButton } from "../nodes.ts";
 import { attrs, circle, g, svg, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
-import { describeField, fitsInCircle, ROOM_PER_LINE, type Labels, type Line } from "./labels.ts";
+import { describeField, FONT_SIZE, ROOM_PER_LINE, type Labels, type Line } from "./labels.ts";
 
 const LINE_HEIGHT = 16;
 
@@ -23,17 +22,19 @@ interface NodeOptions {
   box: Box;
   label: Box;
   labels: Labels;
+  /** Whether lines between other nodes may pass under its label, which is above or below it. */
+  isCrowded: boolean;
   getTint?: Tint;
 }
 
 export function createNode(context: Context, node: number, options: NodeOptions) {
   const { run, ruler } = context;
-  const { box, label, labels, getTint } = options;
+  const { box, label, labels, isCrowded, getTint } = options;
   const radius = box.width / 2;
   const id = formatId(run, node);
   const largeSize = id && radius < 21 ? 15 : 18;
-  const fontSize = ruler.width(run.names[node], largeSize, 650) < 1.5 * radius ? largeSize : 12;
-  const name = shortenNames(run.names, fitsInCircle(context, radius))[node];
+  const name = labels.names[node];
+  const fontSize = ruler.width(name, largeSize, 650) < 1.5 * radius ? largeSize : 12;
   const words = svg("g.words");
   const el = g(
     nodeButton(node),
@@ -54,9 +55,15 @@ export function createNode(context: Context, node: number, options: NodeOptions)
 
   function drawLines(lines: Line[]) {
     const { x, y, anchor } = alignLines(box, label, lines.length, label.height / ROOM_PER_LINE);
-    return lines.map(({ text, kind }, row) =>
+    const backdrops = lines.map(({ text }, row) => {
+      const width = ruler.width(text, FONT_SIZE) + 6;
+      const top = y + LINE_HEIGHT * (row - 0.75);
+      return svg("rect", attrs({ x: x - width / 2, y: top, width, height: LINE_HEIGHT }));
+    });
+    const texts = lines.map(({ text, kind }, row) =>
       svg("text", attrs({ class: kind, x, "text-anchor": anchor, y: y + LINE_HEIGHT * row }), text),
     );
+    return isCrowded ? [...backdrops, ...texts] : texts;
   }
 
   function showStep(k: number, focus: Focus) {

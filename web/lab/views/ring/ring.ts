@@ -86,8 +86,9 @@ export function createRing(context: Context, { getTint, heights = HEIGHTS }: Opt
   const ring = fitRing(context, shape, area, maxHeight - footerHeight);
   const { boxes, labelBoxes, labels } = ring;
   const height = Math.ceil(ring.height + footerHeight);
+  const isCrowded = !isWide && run.nodeCount > 5 && labels.hasDetails;
   const nodes = boxes.map((box, node) =>
-    createNode(context, node, { box, label: labelBoxes[node], labels, getTint }),
+    createNode(context, node, { box, label: labelBoxes[node], labels, isCrowded, getTint }),
   );
   const innerWidth = Math.max(0.8 * (enclose(boxes).width - 4 * radius), MIN_PILL_WIDTH);
   const center = { x: width / 2, y: boxes.reduce((sum, { y }) => sum + y, 0) / run.nodeCount };
@@ -105,7 +106,6 @@ export function createRing(context: Context, { getTint, heights = HEIGHTS }: Opt
   return {
     name: "cl-ring",
     el: g(
-      attrs({ class: !isWide && run.nodeCount > 5 && labels.hasDetails ? "crowded" : null }),
       tallyLayer,
       nodes.map((node) => node.el),
     ),

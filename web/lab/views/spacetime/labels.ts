@@ -160,7 +160,8 @@ function labelEvent(viewport: Viewport, node: number, notes: Note[]): Label | un
     const y = layout.toY(node);
     const outward = node === 0 ? -EVENT_OFFSET : EVENT_OFFSET; // away from most arrows
     const aside = width / 2 + 6;
-    const places = [x, x + aside, x - aside].flatMap((x) => [
+    // Among notes, a label to one side would seem to be about another event.
+    const places = (layout.isAnnotated ? [x] : [x, x + aside, x - aside]).flatMap((x) => [
       { x, y: y + outward },
       { x, y: y - outward },
     ]);

@@ -34,7 +34,7 @@ const truncate = (ruler: Ruler, [style, text]: Part, maxWidth: number): Part => 
 
 /**
  * Lay out a name and a value: on one line if they fit, and otherwise with the value under the name,
- * which is wrapped. What doesn't fit in `maxLines` ends in an ellipsis.
+ * which is wrapped. A long name wraps at an underscore. What doesn't fit in `maxLines` ends in an ellipsis.
  */
 export function wrapPair(
   ruler: Ruler,
@@ -50,12 +50,23 @@ export function wrapPair(
     const short = truncate(ruler, name, Math.max(left, maxWidth / 2));
     return [[short, truncate(ruler, value, maxWidth - GAP - measureLine(ruler, [short]))]];
   }
+  if (name && measureLine(ruler, [name]) > maxWidth) {
+    const [style, text] = name;
+    const head = [...text.matchAll(/(?<=.)_(?=.)/g)]
+      .map(({ index }) => text.slice(0, index + 1))
+      .findLast((head) => measureLine(ruler, [[style, head]]) <= maxWidth);
+    if (head) {
+      const rest = wrapPair(ruler, [style, text.slice(head.length)], value, maxWidth, maxLines - 1);
+      // The value matters more than the end of the name.
+      if (maxLines > 2 || isWhole(rest)) return [[[style, head]], ...rest];
+    }
+  }
   const lines = name ? [[truncate(ruler, name, maxWidth)]] : [];
   const [style, text] = value;
   const words = text
     .split(BREAK)
     .flatMap((word) =>
-      measureLine(ruler, [[style, word]]) > maxWidth ? word.split(/(?<==)/) : word,
+      measureLine(ruler, [[style, word]]) > maxWidth ? word.split(/(?<==|\w[_-])/) : word,
     );
   while (words.length && lines.length < maxLines) {
     let count = lines.length === maxLines - 1 ? words.length : 1;

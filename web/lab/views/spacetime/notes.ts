@@ -2,6 +2,9 @@
  * Writes the notes of an annotated diagram: what each arrow carries, and what each step did to its
  * node.
  *
+ * A message's note has a dot where its own arrow enters and leaves it. A step's note is over or under
+ * its mark, with a leader line if it also reaches another step.
+ *
  * They are placed once, and appear at their steps, so none moves during playback. A run that is too
  * long to fit is placed a page at a time, as the window reaches it. All lengths are in pixels.
  */
@@ -11,23 +14,32 @@ import { getOutcome, isStopped, type Run } from "../../scene/run.ts";
 import type { Chip, Message } from "../../scene/types.ts";
 import { classes } from "../../shared/values.ts";
 import { square, type Box, type Size } from "../boxes.ts";
-import { getDistance, mixPoints } from "../curves.ts";
+import { getDistance, mixPoints, type Point } from "../curves.ts";
 import { getField } from "../nodes.ts";
-import { attrs, g, svg, translate } from "../svg.ts";
+import { attrs, circle, g, path, svg, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { identifyBroadcast, traceArrow } from "./arrows.ts";
 import { describeEvent, measureMark } from "./items.ts";
 import type { Layout, Viewport } from "./layout.ts";
 import { drawLines, isWhole, joinChips, measureLine, TEXT_HEIGHT, wrapPair } from "./lines.ts";
 import type { Line, Part } from "./lines.ts";
-import { placeNotes, type Place, type Request, type Shape, type Stroke } from "./placement.ts";
+import { findEdgePoints, placeNotes } from "./placement.ts";
+import type { Place, Request, Shape, Stroke } from "./placement.ts";
 import { listTracedFields } from "./state.ts";
 import { listCulprits, RING_RADIUS } from "./violation.ts";
 
 const PADDING = { message: { x: 6, y: 2 }, step: { x: 2, y: 0 } };
 /** The limits within which a text is tried whole, and then those within which it may be cut. */
 const WHOLE = { widths: [200, 130, 80], lines: 3 };
+const WHOLE_MESSAGE = { ...WHOLE, lines: 5 };
 const CUT = { widths: [200, 110], lines: 2 };
+/** How many other lines a note may cover. The message that causes a violation is worth the most. */
+const MAX_CROSSINGS = { contents: 1, narrow: 2, name: 3, culprit: 3, step: 2 };
+/** From a lifeline to a step's note. A leader line needs more than the first. */
+const STEP_GAPS = [7, 12, RING_RADIUS + 4];
+const RIVAL = { reach: 8, cost: 30 }; // of another step, past each end of a step's note
+const CORNER_RADIUS = { message: 9, step: 3 };
+const NARROW_NOTE = 92; // about as wide as a long name
 const PLACE_SPACING = 9; // along an arrow
 const MAX_PLACES = 30; // on an arrow
 const TIP_SIZE = 12;
@@ -43,6 +55,8 @@ interface Subject extends Request<Form> {
   message?: Message;
   /** Whether it says what kind of event its step is. */
   isEvent?: boolean;
+  /** Draw what ties it to its arrow or its mark. */
+  drawTies(box: Box): SVGElement[];
 }
 
 export interface Note extends Pick<Subject, "step" | "message" | "isEvent"> {
@@ -128,16 +142,30 @@ function annotate(context: Context, layout: Layout, left: number, right: number)
   const changes = steps.toReversed().flatMap((k) => describeChanges(context, layout, k));
   const events = steps.flatMap((k) => describeStep(context, layout, k));
   const overhang = layout.isWindowed ? -1 : OVERHANG;
-  const placed = placeNotes<Form, Subject>([[...changes, ...originals], events, copies], {
+  const tiers = [[...changes, ...originals], events, copies];
+  const culprits = tiers.flat().filter((subject) => isCulprit(run, layout, subject));
+  const others = tiers.map((tier) => tier.filter((subject) => !culprits.includes(subject)));
+  const placed = placeNotes<Form, Subject>([culprits, ...others], {
     left: left - overhang,
     right: right + Math.min(overhang, 0) - 2,
     obstacles: [...lifelines, ...obstacles],
     strokes,
   });
-  const notes = [...placed].map(([{ step, message, isEvent }, { form, box }]): Note => {
-    return { step, message, isEvent, box, el: drawNote(form, box, message) };
+  const notes = [...placed].map(([subject, { form, box }]): Note => {
+    const { step, message, isEvent } = subject;
+    return { step, message, isEvent, box, el: drawNote(subject, form, box) };
   });
-  return { notes, obstacles };
+  return { notes: notes.sort((a, b) => (a.message?.id ?? -1) - (b.message?.id ?? -1)), obstacles };
+}
+
+/** Return whether a note is about the step that causes the violation, or about its message. */
+function isCulprit(
+  run: Run,
+  { violation }: Layout,
+  { step, message }: Pick<Subject, "step" | "message">,
+) {
+  if (!violation || !listCulprits(run, violation).length) return false;
+  return (message ? message.end : step) === violation.violated;
 }
 
 function listMarkBoxes(run: Run, { violation, toX, toY }: Layout, steps: number[]) {
@@ -153,21 +181,26 @@ const getTipBox = ({ start, end }: Stroke) =>
   square(mixPoints(end, start, 2 / (getDistance(start, end) || 1)), TIP_SIZE);
 
 /** Return the ways to write pairs of a name and a value: whole if they can be, and otherwise cut. */
-function listForms({ ruler }: Context, pairs: [Part | null, Part][]): Line[][] {
+function listForms(
+  { ruler }: Context,
+  pairs: [Part | null, Part][],
+  wholeLimits = WHOLE,
+): Line[][] {
   const wrap = (limits: typeof WHOLE) =>
     limits.widths.map((width) =>
       pairs.flatMap(([name, value]) => wrapPair(ruler, name, value, width, limits.lines)),
     );
-  const whole = wrap(WHOLE).filter(isWhole);
+  const whole = wrap(wholeLimits).filter(isWhole);
   return whole.length ? whole : wrap(CUT);
 }
 
 /** Give each form its size, and leave out any that repeats the one before. */
-function measureForms({ ruler }: Context, forms: Line[][], padding: { x: number; y: number }) {
+function measureForms({ ruler }: Context, forms: Line[][], padding: Point, maxCrossings: number) {
   return forms
     .filter((lines, i) => `${lines}` !== `${forms[i - 1]}` || lines.length !== forms[i - 1].length)
     .map((lines) => ({
       lines,
+      maxCrossings,
       width: Math.max(...lines.map((line) => measureLine(ruler, line))) + 2 * padding.x,
       height: TEXT_HEIGHT * lines.length + 2 * padding.y,
     }));
@@ -190,18 +223,31 @@ function formatContents({ content, fields }: Message) {
 /** A message's note is on its arrow, and has its name and, if there is room, its contents. */
 function describeArrow(
   context: Context,
-  { toY }: Layout,
+  layout: Layout,
   { start, end, message, group }: Stroke & { message: Message },
 ): Subject {
+  const { toY } = layout;
+  const step = message.sent;
   const name: Part = ["strong", message.label];
-  const write = (text: string) => (text ? listForms(context, [[name, ["plain", text]]]) : []);
+  const write = (text: string) =>
+    text ? listForms(context, [[name, ["plain", text]]], WHOLE_MESSAGE) : [];
   const { named, values } = formatContents(message);
-  const basics = [...write(values), listForms(context, [[null, name]])[0]];
+  const contents = write(values);
+  const bare = listForms(context, [[null, name]])[0];
   const extras = named === values ? [] : write(named).slice(0, 1);
-  if (!message.fate) extras.unshift([...basics[0], [["muted", "in flight"]]]);
+  if (!message.fate) extras.unshift([...(contents[0] ?? bare), [["muted", "in flight"]]]);
+  const measure = (forms: Line[][], maxCrossings: number) =>
+    measureForms(context, forms, PADDING.message, maxCrossings);
+  const isFirst = isCulprit(context.run, layout, { step, message });
+  // Contents would rather wrap than cover another arrow.
   const forms = [
-    ...measureForms(context, extras, PADDING.message).map((form) => ({ ...form, needsRoom: true })),
-    ...measureForms(context, basics, PADDING.message),
+    ...measure([...extras, ...contents], 0),
+    ...measure(contents, MAX_CROSSINGS.contents),
+    ...(isFirst ? measure(contents.toReversed(), MAX_CROSSINGS.culprit) : []),
+    ...measure(contents.slice(-1), MAX_CROSSINGS.narrow).filter(
+      ({ width }) => width <= NARROW_NOTE,
+    ),
+    ...measure([bare], MAX_CROSSINGS.name),
   ];
 
   const count = Math.min(Math.ceil(getDistance(start, end) / PLACE_SPACING), MAX_PLACES);
@@ -225,7 +271,11 @@ function describeArrow(
       })),
     ),
   ];
-  return { step: message.sent, message, group, forms, listPlaces };
+  const drawTies = (box: Box) =>
+    findEdgePoints({ start, end }, box, CORNER_RADIUS.message).map(({ x, y }) =>
+      circle("anchor", 2.75, { transform: translate(x - box.x, y - box.y) }),
+    );
+  return { step, message, group, forms, listPlaces, drawTies };
 }
 
 /** Describe what step k did to the traced fields. A node's only field is named in the column. */
@@ -241,7 +291,7 @@ function describeChanges(context: Context, layout: Layout, k: number): Subject[]
       ["strong", read(k, name)],
     ]);
   if (!pairs.length) return [];
-  const forms = listForms(context, pairs).slice(0, names.length === 1 ? 1 : undefined);
+  const forms = listForms(context, pairs);
   if (names.length === 1) forms.push(...listForms(context, [[null, pairs[0][1]]]));
   return [besideStep(context, layout, k, forms)];
 }
@@ -256,37 +306,74 @@ function describeStep(context: Context, layout: Layout, k: number): Subject[] {
   return [{ ...besideStep(context, layout, k, forms), isEvent: true }];
 }
 
-/** A step's note is just over or under its mark. */
-function besideStep(
-  context: Context,
-  { toX, toY, floor }: Layout,
-  k: number,
-  forms: Line[][],
-): Subject {
+/** A step's note is just over or under its mark, and never over or under another step's violation. */
+function besideStep(context: Context, layout: Layout, k: number, forms: Line[][]): Subject {
   const { run } = context;
+  const { toX, toY, floor, violation } = layout;
   const { node } = run.steps[k - 1];
-  const x = toX(run.displayTimes[k]);
+  const getX = (step: number) => toX(run.displayTimes[step]);
+  const mark = { x: getX(k), y: toY(node) };
+  const measured = measureForms(context, forms, PADDING.step, MAX_CROSSINGS.step);
+
   function listPlaces({ width, height }: Size) {
     const places: Place[] = [];
-    for (const gap of [7, RING_RADIUS + 4])
+    for (const gap of STEP_GAPS)
       for (const side of [-1, 1]) {
-        const y = toY(node) + side * (gap + height / 2);
+        const y = mark.y + side * (gap + height / 2);
         if (y - height / 2 < 3 || y + height / 2 > floor) continue;
-        for (const slide of [0, 1, -1]) {
+        for (const slide of [0, 0.5, -0.5, 1, -1]) {
           const cost = gap + side + 20 * Math.abs(slide) - 4 * slide;
-          places.push({ x: x + slide * (width / 2 + 2), y, cost });
+          places.push({ x: mark.x + slide * (width / 2 - 4), y, cost });
         }
       }
     return places;
   }
-  return { step: k, forms: measureForms(context, forms, PADDING.step), listPlaces };
+
+  // The other steps on its lifeline that a reader could take the note for.
+  const reach = Math.max(...measured.map(({ width }) => width)) + RIVAL.reach;
+  const neighbors: number[] = [];
+  for (const direction of [-1, 1])
+    for (let i = k + direction; run.steps[i - 1]; i += direction) {
+      if (Math.abs(getX(i) - mark.x) > reach) break;
+      if (run.steps[i - 1].node === node) neighbors.push(i);
+    }
+  const isBeside = (step: number, { x, width }: Box, margin: number) =>
+    Math.abs(getX(step) - x) < width / 2 + margin;
+  const countRivals = (box: Box) => neighbors.filter((i) => isBeside(i, box, RIVAL.reach)).length;
+  const getGap = ({ y, height }: Box) => Math.abs(y - mark.y) - height / 2;
+  const isRinged = violation && listCulprits(run, violation).includes(node);
+  const ring = isRinged && violation.violated !== k ? violation.violated : undefined;
+
+  function getCost(box: Box) {
+    if (ring !== undefined && isBeside(ring, box, 0)) return Infinity;
+    // Only as a last resort is it nearer to another step, and relies on its leader line alone.
+    const isAstray = neighbors.some((i) => Math.abs(getX(i) - box.x) < Math.abs(mark.x - box.x));
+    if (isAstray && box.width > measured.at(-1)!.width) return Infinity;
+    const rivals = countRivals(box);
+    const hasRoomForLeader = getGap(box) > Math.max(STEP_GAPS[0], measureMark(run, k)) + 1;
+    return rivals && !hasRoomForLeader
+      ? Infinity
+      : RIVAL.cost * (isAstray ? 6 : Math.min(rivals, 2));
+  }
+
+  function drawTies(box: Box) {
+    if (!countRivals(box)) return [];
+    const side = Math.sign(box.y - mark.y);
+    const radius = measureMark(run, k);
+    const from = mark.y + side * radius - box.y;
+    return [path("leader", `M${mark.x - box.x} ${from}V${side * (1 - box.height / 2)}`)];
+  }
+  return { step: k, forms: measured, listPlaces, getCost, drawTies };
 }
 
-function drawNote({ lines }: Form, { x, y, width, height }: Box, message?: Message) {
+function drawNote({ message, drawTies }: Subject, { lines }: Form, box: Box) {
+  const { x, y, width, height } = box;
+  const rx = message ? CORNER_RADIUS.message : CORNER_RADIUS.step;
   return g(
     attrs({ class: classes("annotation", !message && "on-step"), transform: translate(x, y) }),
     attrs({ "data-m": message?.id, "data-slot": message?.slot }),
-    svg("rect", attrs({ x: -width / 2, y: -height / 2, width, height, rx: message ? 9 : 3 })),
+    svg("rect", attrs({ x: -width / 2, y: -height / 2, width, height, rx })),
+    drawTies(box),
     drawLines(lines, 0, (-TEXT_HEIGHT * lines.length) / 2),
   );
 }

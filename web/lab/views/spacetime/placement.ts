@@ -7,11 +7,11 @@
 
 import { clamp } from "../../shared/values.ts";
 import { enclose, type Box, type Size } from "../boxes.ts";
-import type { Point } from "../curves.ts";
+import { getDistance, mixPoints, type Point } from "../curves.ts";
 
 const CLEARANCE = 2;
-/** A note that covers more lines than this hides the diagram. */
-const MAX_CROSSINGS = 2;
+/** A line that comes this near a note counts as covered. */
+const NEAR = 3;
 /** A note with another line this near its center would seem to be on that line. */
 const CENTER: Size = { width: 12, height: 8 };
 const COST = { crossing: 40, ambiguity: 120 };
@@ -29,15 +29,17 @@ export interface Place extends Point {
   needsRoom?: boolean;
 }
 
-/** A form that `needsRoom` adds too little to be worth covering a line. */
 export interface Shape extends Size {
-  needsRoom?: boolean;
+  /** How many of other groups' lines it is worth covering. */
+  maxCrossings: number;
 }
 
 export interface Request<Form extends Shape> {
   /** The most informative comes first. */
   forms: Form[];
   listPlaces(size: Size): Place[];
+  /** Return a further cost of a box, which is infinite if the note would mislead there. */
+  getCost?(box: Box): number;
   group?: string;
 }
 
@@ -65,11 +67,25 @@ export function crosses({ start, end }: Stroke, { x, y }: Point, { width, height
   );
 }
 
+/** Return the points at which a stroke crosses the edge of a box whose corners have a radius. */
+export function findEdgePoints({ start, end }: Stroke, box: Box, radius: number) {
+  function isInside(fraction: number) {
+    const { x, y } = mixPoints(start, end, fraction);
+    const dx = Math.max(Math.abs(x - box.x) - box.width / 2 + radius, 0);
+    const dy = Math.max(Math.abs(y - box.y) - box.height / 2 + radius, 0);
+    return Math.hypot(dx, dy) <= radius;
+  }
+  const count = Math.ceil(getDistance(start, end));
+  const inside = Array.from({ length: count }, (_, i) => i / count).filter(isInside);
+  return inside.length ? [inside[0], inside.at(-1)!].map((at) => mixPoints(start, end, at)) : [];
+}
+
 function getCrossingCost(box: Box, strokes: Stroke[], limit: number) {
+  const near = { width: box.width + 2 * NEAR, height: box.height + 2 * NEAR };
   let count = 0;
   let cost = 0;
   for (const stroke of strokes) {
-    if (!crosses(stroke, box, box)) continue;
+    if (!crosses(stroke, box, near)) continue;
     if (++count > limit) return Infinity;
     cost += crosses(stroke, box, CENTER) ? COST.ambiguity : COST.crossing;
   }
@@ -88,7 +104,7 @@ export function placeNotes<Form extends Shape, Note extends Request<Form>>(
 ) {
   const placed = new Map<Note, { form: Form; box: Box }>();
 
-  function findBox(note: Note, { width, height, needsRoom }: Shape) {
+  function findBox(note: Note, { width, height, maxCrossings }: Shape) {
     const places = note.listPlaces({ width, height }).filter(({ x }) => left <= x && x <= right);
     if (width > right - left || !places.length) return;
     const toBox = ({ x, y }: Point) => ({
@@ -98,7 +114,7 @@ export function placeNotes<Form extends Shape, Note extends Request<Form>>(
       height,
     });
     // Most of the diagram is out of the note's reach.
-    const reach = enclose(places.map(toBox));
+    const reach = enclose(places.map(toBox), NEAR);
     const taken = obstacles.filter((box) => overlaps(box, reach));
     for (const [other, { box }] of placed)
       if (other !== note && overlaps(box, reach)) taken.push(box);
@@ -111,8 +127,11 @@ export function placeNotes<Form extends Shape, Note extends Request<Form>>(
     for (const place of places) {
       if (place.cost >= bestCost) continue;
       const box = toBox(place);
-      const limit = needsRoom || place.needsRoom ? 0 : MAX_CROSSINGS;
-      const cost = place.cost + Math.abs(box.x - place.x) + getCrossingCost(box, lines, limit);
+      const cost =
+        place.cost +
+        Math.abs(box.x - place.x) +
+        getCrossingCost(box, lines, place.needsRoom ? 0 : maxCrossings) +
+        (note.getCost?.(box) ?? 0);
       if (cost < bestCost && !taken.some((other) => overlaps(box, other)))
         [best, bestCost] = [box, cost];
     }
