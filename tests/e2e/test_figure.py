@@ -381,3 +381,10 @@ def test_figure_that_opens_between_two_moments_has_the_caption_of_its_step(show)
     expect(caption(page)).to_have_text(build_scene(SPLIT)["steps"][4]["caption"])
     press(page, "Next")
     expect(caption(page)).to_have_text("It ends.")
+
+
+def test_links_that_a_system_never_has_are_not_drawn_as_broken(show):
+    run = simulate(VOTE.replace(links=[{0, 1, 2, 3}, {0, 1, 2, 4}]), faults=[Partition(0, 90, [{3}, {0, 1, 2, 4}])])
+    page = show(Figure(run, view="ring", still=1), reduced_motion="reduce")
+    expect(page.locator(".live-wire")).to_have_count(6)
+    expect(page.locator(".severed")).to_have_count(3)

@@ -34,8 +34,9 @@ def test_page_opts_out_of_dark_reader(name, book):
 # Return the style of a listing and its tokens, and that of the same markup as the widgets would render it.
 READ_CODE_STYLES = """() => {
     const read = element => {
-        const { font, color, backgroundColor } = getComputedStyle(element);
-        return [font, color, backgroundColor];
+        const { fontStyle, fontWeight, fontSize, lineHeight, fontFamily, color, backgroundColor } =
+            getComputedStyle(element);
+        return [[fontStyle, fontWeight, fontSize, lineHeight, fontFamily].join(), color, backgroundColor];
     };
     const add = (parent, className) => parent.appendChild(Object.assign(document.createElement("div"), { className }));
     const code = add(add(document.querySelector(".bd-article"), "cl-stage"), "cl-code");

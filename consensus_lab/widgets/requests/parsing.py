@@ -54,6 +54,7 @@ def _read_run(request: Request, context: Context, length: int) -> Run:
     data = request.get("run")
     if isinstance(data, dict) and isinstance(data.get("events"), list) and length >= 0:
         data = {**data, "events": data["events"][:length]}
+        data.pop("decisions", None)  # They are those of the whole run.
     run = Run.from_object(data, context.protocols)
     if len(run) > MAX_EVENTS:
         raise ProtocolError(f"this run has {len(run):,} events; the limit here is {MAX_EVENTS:,}")

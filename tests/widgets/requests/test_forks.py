@@ -46,6 +46,10 @@ def test_no_message_crosses_the_partition(network, end):
         assert bool(crossings) == (healed < inf and network != "lossy")
 
 
+def test_saved_run_forks_before_its_decisions():
+    assert len(send("extend", isolate_proposer(), at=1, event=CRASH_B)) == 2
+
+
 @pytest.mark.parametrize("outages", [7, [7], [[2, 1, []]], [[0, 10**400, []]], [[0, 1, [[0, 9]]]], [[0, 1, [[[], 1]]]]])
 def test_invalid_outages_are_rejected(outages):
     request = build_request("continue", isolate_proposer(), at=2, seed=1)

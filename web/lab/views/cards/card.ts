@@ -21,6 +21,7 @@ import {
   updateNodeButton,
 } from "../nodes.ts";
 import { attrs, g, svg, translate, updateAttributes } from "../svg.ts";
+import { findViolation } from "../network/outline_selection.ts";
 import type { Context, Frame } from "../view.ts";
 import {
   fitBadge,
@@ -82,9 +83,15 @@ export class Card {
     const state = context.run.states[k][node];
     const { step, before } = this.#findLatestStep(k, focus);
 
+    // With no narration to say why a field is outlined, only one that breaks a property is.
+    const violation = context.isUnnarrated ? findViolation(context, k) : undefined;
+    const evidence = violation?.violated === k ? violation.reads : undefined;
+    const read = context.isUnnarrated
+      ? evidence?.filter(([owner]) => owner === node).map(([_owner, name]) => name)
+      : step?.read;
     const rowClasses = names.map((name) => {
       const hasChanged = printField(before, name) !== printField(state, name);
-      const isRead = step?.read?.includes(name) || isFieldNamed(focus.fields, node, name);
+      const isRead = read?.includes(name) || isFieldNamed(focus.fields, node, name);
       return classes(hasChanged && "changed", isRead && "read");
     });
     const hasNewStatus = getStatus(context, node, before) !== getStatus(context, node, state);

@@ -43,6 +43,20 @@ export function drawCuts(links: Link[], board: Board): Drawing {
   return areMostDown && !board.table ? drawWires(live, board) : drawCrosses(severed, board);
 }
 
+/** Draw the links that a system has as wires, and a cross on each of those that is among the `cuts`. */
+export function drawTopology(links: Link[], cuts: Link[], board: Board): Drawing {
+  const down = new Set(cuts.map(String));
+  const isDown = (link: Link) => down.has(String(link));
+  const undirected = (links: Link[]) => [
+    ...new Map(
+      links.map((link) => [String([Math.min(...link), Math.max(...link)]), link]),
+    ).values(),
+  ];
+  const wires = drawWires(undirected(links.filter((link) => !isDown(link))), board);
+  const crosses = drawCrosses(undirected(links.filter(isDown)), board);
+  return { elements: [...wires.elements, ...crosses.elements], boxes: crosses.boxes };
+}
+
 function drawWires(links: Link[], { boxes }: Board): Drawing {
   const elements = links.map(([from, to]) =>
     path("live-wire", `M${boxes[from].x} ${boxes[from].y}L${boxes[to].x} ${boxes[to].y}`),
