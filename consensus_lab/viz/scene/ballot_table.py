@@ -85,7 +85,7 @@ class BallotTable:
         uses = [(record.sent, getattr(record.envelope.message, "ballot", None)) for record in records]
         held = [(step, fields.get("ballot")) for step, _, fields in self._view_model.iter_fields(self.acceptors)]
         # In a field, a pair with round 0 stands for "no ballot yet", as None and 0 do.
-        uses += [(step, ballot) for step, ballot in held if not (is_int_pair(ballot) and ballot < (1,))]
+        uses += [(step, ballot) for step, ballot in held if ballot and not (is_int_pair(ballot) and ballot < (1,))]
         first_steps: dict[Value, int] = {}
         for step, ballot in uses:
             if ballot:
