@@ -18,7 +18,7 @@ EDITS = {  # the file, its old and new text, and a built file that must show the
     "cell": ("book/04_paxos.ipynb", ' "class Paxos(Node):', ' "class Paxos(Node):  # Edited', "*/*-listing_Paxos-*"),
     "library": ("consensus_lab/model/node.py", "One node of a protocol", "Edited", "book/reference/api/model.html"),
     "script": ("web/book/hosts/worker.ts", "Python crashed", "Edited", "*/module-python-*"),
-    "style": ("book/_styles/typography.css", "*/", "Edited */", "_static/book.css"),
+    "style": ("book/_styles/typography.css", "body {", "body, .Edited {", "_static/book.css"),
 }
 
 
