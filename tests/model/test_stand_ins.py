@@ -105,6 +105,10 @@ def test_protocol_does_not_change_what_set_means_to_a_property():
     assert not simulate(count_with(most_common)).check([always(lambda c: is_exactly({1}, set))])
 
 
+def test_tie_is_found_in_code_that_uses_an_installed_package():
+    assert check(count_with(lambda votes: pytest.__name__ and set(votes).pop())).status == "violated"
+
+
 def test_global_named_set_is_left_alone():
     namespace = {"set": min, "__name__": "__main__"}
     assert check(count_with(eval("lambda votes: set(votes)", namespace))).status == "holds"

@@ -39,7 +39,7 @@ from consensus_lab.model.values.snapshots import BUILT_IN_DICTS
 ORIGINALS: dict[str, Any] = {"max": max, "min": min, "sorted": sorted}
 BUILT_IN_CLASSES = BUILT_IN_DICTS | {NewSet: set, SortedSet: set, NewFrozenSet: frozenset, SortedFrozenSet: frozenset}
 NAMING_OPERATIONS = ("LOAD_ATTR", "CONVERT_VALUE", "FORMAT_SIMPLE")  # as in ``type(x).__name__`` and ``f"{type(x)}"``
-TOLERANT_PACKAGES = sys.stdlib_module_names - {"marshal"} | {"consensus_lab", "consensus_book"}  # of a set's subclass
+SERIALIZERS = frozenset({"marshal", "yaml"})  # They reject a subclass of `set`.
 
 _active_calls = 0  # how many calls need the functions' stand-ins now, in all threads
 _active_globals: dict[tuple[int, str], int] = defaultdict(int)  # the same for each class, by namespace and name
@@ -115,9 +115,9 @@ FUNCTIONS = {name: _FunctionStandIn(original) for name, original in ORIGINALS.it
 CLASSES = {original.__name__: _create_stand_in(original) for original in (set, frozenset, type)}
 
 
-def make_caller(functions: Collection[FunctionType], is_library: Callable[[str], bool]) -> Callable[..., Any]:
+def make_caller(functions: Collection[FunctionType]) -> Callable[..., Any]:
     """Return a function like `operator.call`, which provides the stand-ins that `functions` need during the call."""
-    names = _choose_names(functions, is_library)
+    names = _choose_names(functions)
     places = {}
     for function in functions:
         for name in names.intersection(CLASSES, list_globals(function.__code__)):
@@ -130,7 +130,7 @@ def make_caller(functions: Collection[FunctionType], is_library: Callable[[str],
     return call
 
 
-def _choose_names(functions: Collection[FunctionType], is_library: Callable[[str], bool]) -> set[str]:
+def _choose_names(functions: Collection[FunctionType]) -> set[str]:
     """Return the names that some code uses, and can't tell from their stand-ins."""
     codes = [function.__code__ for function in functions]
     names = {name for code in codes for name in list_keyed_calls(code) if name in FUNCTIONS}
@@ -138,7 +138,8 @@ def _choose_names(functions: Collection[FunctionType], is_library: Callable[[str
     if not names:
         return names
     imported = {package for code in codes for package in list_imported_packages(code)}
-    if {*imported, *filter(is_library, _iter_used_packages(functions))} - TOLERANT_PACKAGES:
+    unscanned = imported - sys.stdlib_module_names - {"consensus_lab", "consensus_book"}
+    if unscanned or SERIALIZERS & {*imported, *_iter_used_packages(functions)}:
         names -= {"set", "frozenset"}  # The scan can't reach that code, which may test for the exact class.
     if "type" in names or any("__class__" in code.co_names for code in codes):
         # A class that is passed as a value may end up in ``type(x) is kind``. The real `type` would reveal the others.
