@@ -11,7 +11,7 @@ import consensus_lab
 package = Path(consensus_lab.__file__).parent
 assert package.is_relative_to(sys.prefix), f"imported {package} instead of the installed wheel"
 
-for name in "fonts.css", "kernel.js", "library.js", "library.css":
+for name in "fonts.css", "kernel.js", "library.js", "library.css", "saved_page.css":
     assert (package / "widgets" / "bundles" / name).is_file(), f"{name} is missing from the wheel"
 
 book = Path(consensus_book.__file__).parent

@@ -47,7 +47,7 @@ def open_widget(browser, kind, payload, *, scale, theme="light", window=WINDOW):
     html = PAGE.format(
         theme=theme,
         title="",
-        style=read_styles(bundle),
+        style=read_styles(bundle) + read_bundle("saved_page.css"),
         widget=f'<div data-widget="{kind}">{render_payload_script(payload, may_compress=False)}</div>',
         script=read_bundle(f"{bundle}.js") + read_bundle("page.js"),
         site=json.dumps({"bundles": BUNDLES}),

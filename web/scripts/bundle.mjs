@@ -13,6 +13,7 @@ const ENTRIES = {
     "library.js": "lab/library.ts",
     "library.css": "lab/library.css",
     "page.js": "lab/hosts/page.ts",
+    "saved_page.css": "lab/hosts/saved_page.css",
     "kernel.js": "lab/hosts/kernel.ts",
   },
   "../book/src/consensus_book/bundles": {

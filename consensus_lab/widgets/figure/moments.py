@@ -38,10 +38,11 @@ class Moment(NamedTuple):
     focus : list of str or None, optional
         What the caption is about: nodes (``"C"``), fields (``"C.promised"``), log entries (``"C.log[2]"``) and
         messages (``"Accept"`` or ``"A -> C Accept"``) that are in flight or have arrived since the previous moment.
-        Of several with the same type and link, only the latest counts. Other messages aren't drawn. Defaults to the
-        node that takes the step, and the message that it receives or else those it sends. ``"C: tosses a coin"`` also
-        tags the node with some words, and ``"C: crashed | asleep"`` has different words for each of two runs.
-        If it is None for all the moments, every message is drawn, as in a figure without captions.
+        Of several with the same type and link, only the latest counts. ``"C: tosses a coin"`` also tags the node with
+        some words, and ``"C: crashed | asleep"`` has different words for each of two runs. A space-time diagram then
+        has only these labels and these nodes' notes, and without a focus it has them all. The other views draw no other
+        messages. There, it defaults to the node that takes the step, and the message that it receives or else those it
+        sends. If it is None for all the moments, they draw every message, as in a figure without captions.
     line : str, optional
         Part of a line of code that ran in this step, for the code strip to show.
     observed : bool, default False
@@ -63,10 +64,10 @@ class Moment(NamedTuple):
 Moments = Sequence[Moment | tuple[Any, ...]]  # a narration, as an author writes it
 
 
-def parse_moments(moments: Iterable[Any], side_count: int) -> list[Moment]:
+def parse_moments(moments: Iterable[Any] | None, side_count: int) -> list[Moment]:
     """Validate a narration, and convert its plain tuples."""
     narration = []
-    for items in moments:
+    for items in moments or ():
         is_tuple = isinstance(items, (tuple, list)) and 2 <= len(items) <= len(Moment._fields)
         moment = Moment(*items) if is_tuple else None
         if moment is None or not isinstance(moment.caption, str):
@@ -127,6 +128,8 @@ def _build_key_moments(
         else:  # Use only the moment's own step, which is the last of the passage.
             subjects = [passage.find_default(after=max(passage.step - 1, 0))]
         focus = build_focus(subjects, read_tags(items, run.system.names, side), passage.since, moment.line)
+        if not items:
+            focus["isImplied"] = True
         focuses.append(focus)
         key_moments.append({"k": passage.step, "text": moment.caption, "focus": focus, "observed": moment.observed})
     keep_awaited_messages(run, [passage.step for passage in passages], focuses)

@@ -1,6 +1,7 @@
 /* Decides where a figure lists its steps, and how tall its parts are. Lengths are in pixels. */
 
 import { clamp } from "../shared/values.ts";
+import { isSpacedByLabels } from "../views/view.ts";
 import type { FigurePayload } from "./payload.ts";
 
 const NARROW_WIDTH = 560; // as in pane.css; two runs are stacked below this
@@ -8,11 +9,23 @@ const NARROW_WIDTH = 560; // as in pane.css; two runs are stacked below this
 const BESIDE_WIDTH = { oneRun: 820, twoRuns: 930 };
 /** The least room in which they are listed below. */
 const BELOW: Room = { width: 620, windowHeight: 700 };
-const MAX_HEIGHT = { wide: 556, aboveList: 480, narrow: 680, stacked: 790 };
+/** A diagram has the whole width, so its steps are listed only in a window that is this tall. */
+const BELOW_DIAGRAM_HEIGHT = 900;
+const LIST_HEIGHT = 267; // below the pictures, as in figure.css
+const MIN_PROJECTED_HEIGHT = 220; // of the pictures
+const MAX_HEIGHT = {
+  wide: 556,
+  aboveList: 480,
+  diagramAboveList: 540,
+  projected: 760,
+  narrow: 680,
+  stacked: 790,
+};
 /** A narrow figure shrinks to fit the window, but no further than this. */
 const MIN_NARROW_HEIGHT = 610;
 /** The most that a caption takes from the pictures. A longer one makes the figure taller. */
 const MAX_CAPTION_SHARE = 117;
+const BORDERS = 3; // of the figure, and between its panes
 const CAPTION_PADDING = 7; // as in figure.css, plus its border
 const LINK_LABEL_HEIGHT = 29; // as in hosts/links.css, plus the figure's borders
 const EXPERIMENT_HEIGHT = { wide: 80, narrow: 135 }; // left for the sliders and the outcome
@@ -21,28 +34,46 @@ interface Room {
   /** The figure's own width. */
   width: number;
   windowHeight: number;
+  /** The height that a projected figure is to fill. */
+  fullHeight?: number;
 }
 /** Null if the figure shows one caption at a time. */
 type ListPlace = "beside" | "below" | null;
 
-export function placeList({ entries, outcome }: FigurePayload, room: Room): ListPlace {
+export function placeList(payload: FigurePayload, room: Room): ListPlace {
+  const { entries, outcome } = payload;
+  const isDiagram = isSpacedByLabels(payload);
   const besideWidth = entries.length > 1 ? BESIDE_WIDTH.twoRuns : BESIDE_WIDTH.oneRun;
-  if (room.width >= besideWidth) return "beside";
+  if (room.width >= besideWidth && !isDiagram) return "beside";
   if (outcome) return null; // An experiment is too tall to have the list below.
-  const fitsBelow = room.width >= BELOW.width && room.windowHeight >= BELOW.windowHeight;
-  return fitsBelow ? "below" : null;
+  const height = room.fullHeight ?? room.windowHeight;
+  const isTall = height >= (isDiagram ? BELOW_DIAGRAM_HEIGHT : BELOW.windowHeight);
+  return room.width >= BELOW.width && isTall ? "below" : null;
 }
 
-/** Return the height that each pane may take up, above a footer whose parts have these heights. */
+/** Return the height of a projected figure, which leaves the rest of an upright window empty. */
+export const getFullHeight = ({ fullHeight = 0 }: Room) =>
+  Math.min(fullHeight, MAX_HEIGHT.projected);
+
+/** Return the height that each pane may take up, beside the other parts, which have these heights. */
 export function getPaneHeight(
   payload: FigurePayload,
   room: Room,
   listPlace: ListPlace,
-  footer: { caption: number; controls: number },
+  footer: { caption: number; controls: number; about: number },
 ) {
   const isNarrow = room.width + 2 < NARROW_WIDTH; // The border is a pixel wide.
-  const rows = isNarrow ? payload.entries.length : 1; // In a narrow figure, the panes are stacked.
-  let maxHeight = listPlace === "below" ? MAX_HEIGHT.aboveList : MAX_HEIGHT.wide;
+  const isDiagram = isSpacedByLabels(payload);
+  const rows = isNarrow || isDiagram ? payload.entries.length : 1; // These panes are stacked.
+  if (room.fullHeight && !isNarrow) {
+    const fullHeight = room.fullHeight - (listPlace === "below" ? LIST_HEIGHT : 0);
+    const others = footer.caption + footer.controls + footer.about + BORDERS;
+    const free = getFullHeight({ ...room, fullHeight }) - others;
+    return Math.floor(Math.max(free, MIN_PROJECTED_HEIGHT) / rows);
+  }
+  let maxHeight = MAX_HEIGHT.wide;
+  if (listPlace === "below")
+    maxHeight = isDiagram ? MAX_HEIGHT.diagramAboveList : MAX_HEIGHT.aboveList;
   if (isNarrow) maxHeight = getNarrowHeight(payload, room);
   let reserved = Math.min(footer.caption, MAX_CAPTION_SHARE) + footer.controls;
   if (payload.outcome) reserved += isNarrow ? EXPERIMENT_HEIGHT.narrow : EXPERIMENT_HEIGHT.wide;

@@ -117,7 +117,8 @@ export function createPaneModel(options: PaneOptions): PaneModel {
 /** Return the moment from which the lead-in starts. Nothing is in focus, so it shows no messages. */
 function getMomentBefore(first: KeyMoment): KeyMoment {
   const k = first.focus?.since ?? Math.max(first.k - 1, 0);
-  return { k, focus: { nodes: [], messages: [], fields: [], since: k } };
+  const isImplied = !first.focus || first.focus.isImplied;
+  return { k, focus: { nodes: [], messages: [], fields: [], since: k, isImplied } };
 }
 
 /** Give each moment that has no caption the short caption of its step. */

@@ -31,6 +31,9 @@ interface Site {
   python?: Record<string, string>;
   /** The size in bytes of each file that Python downloads, by name. */
   sizes?: Record<string, number>;
+  /** Whether the page is a file with one widget, and whether that fills the window. */
+  isSaved?: boolean;
+  isProjected?: boolean;
 }
 
 /** Mounting a widget removes the script that holds its payload, so each is read only once. */
@@ -50,7 +53,7 @@ async function readPayload(script: HTMLScriptElement) {
 const waitForEvent = (name: string) =>
   new Promise<Event>((resolve) => document.addEventListener(name, resolve, { once: true }));
 
-function createServices({ scripts = {}, python, sizes }: Site) {
+function createServices({ scripts = {}, python, sizes, isSaved, isProjected }: Site) {
   // `currentScript` is set only while a script first runs, so this can't come after an `await`.
   const base = (document.currentScript as HTMLScriptElement).src;
   const resolve = (url: string) => new URL(url, base).href;
@@ -88,6 +91,8 @@ function createServices({ scripts = {}, python, sizes }: Site) {
     isPythonLoading: () => !hasReplied,
     findEditor,
     canAutoplay: true,
+    isReadOnly: isSaved,
+    isProjected,
   };
   return services;
 }
@@ -135,7 +140,7 @@ function addSource(request: SendRequest | null, source?: string): SendRequest | 
   return (message, options) => request(message, { ...options, source });
 }
 
-/** Print a widget's static fallback instead of the widget. */
+/** Print a widget's static fallback. If that has a picture, it replaces the widget's own. */
 function printFallback(element: HTMLElement, fallback: NodeListOf<Element>) {
   addEventListener("beforeprint", () => element.append(...fallback));
   addEventListener("afterprint", () => {
@@ -200,6 +205,7 @@ function createMounter(
  */
 export async function start(site: Site = {}) {
   const services = createServices(site);
+  document.documentElement.classList.toggle("projected", !!site.isProjected); // for saved_page.css
   const loadBundle = ({ dataset }: HTMLElement) =>
     services.load(site.bundles?.[dataset.widget!] ?? "library");
   const links = createLinks(getPayload);

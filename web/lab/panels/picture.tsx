@@ -5,14 +5,17 @@
  * `data-at`, and those of a message with `data-m`, which is how an event finds its target.
  */
 
-import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Run } from "../scene/run.ts";
 import type { Timing } from "../scene/timing.ts";
 import { createRuler, type Ruler } from "../shared/text.ts";
+import { classes } from "../shared/values.ts";
 import { findFocused, NO_SCROLL, useSize } from "../ui/hooks.ts";
 import { useServices } from "../ui/services.ts";
-import type { Display, Frame, Target } from "../views/view.ts";
+import { Text } from "../ui/text.tsx";
+import { type Display, type Frame, hasTimesButton, type Target } from "../views/view.ts";
 import { createView } from "../views/views.ts";
+import { usePanning } from "./panning.ts";
 
 const rulers = new Map<string, Ruler>(); // by font family
 
@@ -94,12 +97,19 @@ export function Picture(props: Props) {
     return view;
   }, [run, timing, width, maxHeight, zoom, JSON.stringify(display)]);
 
+  const { pan, handleScroll } = usePanning(ref, view, frame.u, zoom);
+  const [showsTimes, setShowsTimes] = useState(false);
+  const range = (view?.panRange ?? 0) * zoom;
+
   useLayoutEffect(() => {
     const root = ref.current!;
     if (!view) return;
     const focused = toTarget(findFocused(root));
-    if (root.firstChild !== view.el) root.replaceChildren(view.el);
-    view.draw(frame);
+    if (root.firstChild !== view.el) {
+      root.querySelector(":scope > svg")?.remove();
+      root.prepend(view.el);
+    }
+    view.draw({ ...frame, pan, showsTimes });
     if (focused && !findFocused(root)) restoreFocus(root, run, focused);
   });
 
@@ -124,15 +134,18 @@ export function Picture(props: Props) {
     pressed.current = null;
   }
   function handleKey(event: KeyboardEvent) {
-    if (event.key !== "Enter" && event.key !== " ") return;
+    const target = toTarget(event.target);
+    if (!target || (event.key !== "Enter" && event.key !== " ")) return;
     event.preventDefault();
-    select(toTarget(event.target));
+    select(target);
   }
 
   return (
     <div
       ref={ref}
-      class="cl-picture"
+      class={classes("cl-picture", range > 0 && "windowed")}
+      tabindex={range > 0 ? 0 : undefined}
+      onScroll={handleScroll}
       onPointerDown={handlePress}
       onPointerUp={handleRelease}
       onPointerCancel={() => (pressed.current = null)}
@@ -140,6 +153,21 @@ export function Picture(props: Props) {
       onKeyDown={handleKey}
       onPointerOver={onHover && ((event) => onHover(toTarget(event.target)))}
       onPointerLeave={onHover && (() => onHover(null))}
-    />
+    >
+      {range > 0 && <div class="cl-pan-range" style={{ width: `calc(100% + ${range}px)` }} />}
+      {hasTimesButton({ ...display, run }) && (
+        <button
+          class="cl-times"
+          aria-pressed={showsTimes}
+          onPointerDown={(event) => event.stopPropagation()}
+          onClick={(event) => {
+            event.stopPropagation();
+            setShowsTimes(!showsTimes);
+          }}
+        >
+          <Text>Times</Text>
+        </button>
+      )}
+    </div>
   );
 }

@@ -15,7 +15,7 @@ import { buildLinearTimeline } from "../scene/timeline.ts";
 import type { EventRequest, Scene } from "../scene/types.ts";
 import { createStore } from "../shared/store.ts";
 import type { Request } from "../ui/services.ts";
-import { type Display, isDiagram } from "../views/view.ts";
+import { type Display, isDiagram, isSpacedByLabels } from "../views/view.ts";
 import { findBranch, isWaiting, matchesMove } from "./branches.ts";
 
 export interface Entry {
@@ -176,8 +176,9 @@ function openStore(key: string, recorded: Scene[][]) {
 /** Create a session for each entry, with the one that the payload names at its opening run. */
 export function createSessions(payload: StagePayload & Display, storageKey?: string) {
   const { entries, open = {} } = payload;
+  const hasTimeAxis = isDiagram(payload) && !isSpacedByLabels(payload);
   const sessions = entries.map(
-    (entry) => new Session(entry, storageKey && `${storageKey} ${entry.id}`, isDiagram(payload)),
+    (entry) => new Session(entry, storageKey && `${storageKey} ${entry.id}`, hasTimeAxis),
   );
   sessions[open.entry ?? 0].open({ seed: open.seed ?? 0, branch: open.branch ?? 0 });
   return sessions;

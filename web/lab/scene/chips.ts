@@ -16,6 +16,10 @@ export const SHARED_SLOT = 4;
 export const isWord = (chip: Chip): chip is { word: string } =>
   typeof chip === "object" && "word" in chip;
 
+/** Return whether a value is None or an empty collection, which Python prints without a box. */
+export const isBlank = (chips: Chips) =>
+  chips.length === 1 && isWord(chips[0]) && ["none", "[]", "{}", "()"].includes(chips[0].word);
+
 export function chipText(chip: Chip) {
   if (isWord(chip)) return chip.word;
   return Array.isArray(chip) ? chip.join(" ") : chip;

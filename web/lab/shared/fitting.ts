@@ -2,8 +2,8 @@
 
 type Fits = (line: string) => boolean;
 
-/** Where a line may end, best first: after a comma, a space, other punctuation, or anything. */
-const BREAKS = [/, /g, / /g, /[=([{_/-]/g, /./gsu];
+/** Where a line may end, best first: after a comma, a space, other punctuation, or any letter. */
+const BREAKS = [/, /g, / /g, /[=([{_/-]/g, /.\p{M}*/gsu];
 const MAX_LINE_LENGTH = 200; // in characters
 const LONG_WORD = 20;
 

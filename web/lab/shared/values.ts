@@ -37,3 +37,14 @@ export const createId = () => `cl-${crypto.getRandomValues(new Uint32Array(2)).j
 /** Join the class names that are present. */
 export const classes = (...names: (string | false | null | undefined)[]) =>
   names.filter(Boolean).join(" ");
+
+/** Like `Map.groupBy`, which Safari 16 lacks. */
+export function groupBy<Item, Key>(items: Item[], getKey: (item: Item) => Key) {
+  const groups = new Map<Key, Item[]>();
+  for (const item of items) {
+    const key = getKey(item);
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key)!.push(item);
+  }
+  return groups;
+}

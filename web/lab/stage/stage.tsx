@@ -5,6 +5,7 @@ import { createSessions, type StagePayload } from "../player/session.ts";
 import { chooseMoments, formatTranscript } from "../player/stops.ts";
 import type { ChangedRun, WidgetProps } from "../ui/mount.tsx";
 import { useTasks } from "../ui/tasks.ts";
+import { chooseView } from "../views/views.ts";
 import { Explore } from "./explore.tsx";
 import { Explorer } from "./explorer.ts";
 
@@ -40,7 +41,8 @@ export function Stage({ payload, address, handle, onStep, onRun }: WidgetProps<P
   useLayoutEffect(() => {
     onRun?.(describeChangedRun(explorer, payload));
   }, [run]);
-  return <Explore explorer={explorer} address={address} />;
+  const view = chooseView(payload.entries.flatMap(({ seeds }) => seeds.map(([run]) => run)));
+  return <Explore explorer={explorer} display={{ view }} address={address} />;
 }
 
 /** Return a stage of the run on screen that opens at its end, or null if that is the first run. */

@@ -55,6 +55,8 @@ export interface Services {
   isNotebook?: boolean;
   /** Whether runs can only be watched, so that no move is offered. */
   isReadOnly?: boolean;
+  /** Whether the page is a saved figure or stage, which fills the window; see projection.ts. */
+  isProjected?: boolean;
   /** Missing outside a notebook, and in a front end that gives no access to it, such as VS Code. */
   notebook?: Notebook;
   /** Return a function that opens the editor for one of these classes, if the page has one. */

@@ -20,8 +20,8 @@ export interface Box extends Point, Size {}
 export interface Spot {
   box: Box;
   fraction: number;
-  /** The area of the obstacles under the box. */
-  covered: number;
+  /** Whether the box covers an obstacle, or would seem to belong to another curve. */
+  isBlocked: boolean;
 }
 
 /** What is already in a picture. */
@@ -31,6 +31,8 @@ interface Surroundings {
   obstacles: Box[];
   /** As little of these as possible should be covered. */
   otherCurves: Curve[];
+  /** Return whether a box would seem to belong to another curve. */
+  isMisleading(box: Box): boolean;
 }
 
 /** The least room between a spot and an obstacle. */
@@ -88,7 +90,7 @@ export function enclose(boxes: Box[], padding = 0): Box {
  * least of the other curves. The box leaves its curve only if there is no room on it.
  */
 export function findSpot(curve: Curve, size: Size, ideal: number, around: Surroundings): Spot {
-  const { picture, obstacles, otherCurves } = around;
+  const { picture, obstacles, otherCurves, isMisleading } = around;
   const { width, height } = size;
   // Small squares stand for the arrow tips and for the lines.
   const tips = [curve, ...otherCurves].map((line) => square(pointAt(line, 1), 20));
@@ -102,10 +104,11 @@ export function findSpot(curve: Curve, size: Size, ideal: number, around: Surrou
     const y = clamp(point.y + lift, height / 2 + EDGE, picture.height - height / 2 - EDGE);
     const box = { x, y, width, height };
     const covered = coveredArea(box, obstacles, CLEARANCE);
+    const isBlocked = covered > 0 || isMisleading(box);
     // A spot costs the sum of three parts: what the box hides, how far it strays from the ideal,
     // and how close it comes to obstacles. Covering an obstacle outweighs the rest, but it is
-    // allowed, so a caller must check `covered`.
-    const hiding = covered
+    // allowed, so a caller must check `isBlocked`.
+    const hiding = isBlocked
       ? COST.obstacle + covered
       : COST.tip * coveredArea(box, tips) + coveredArea(box, lines);
     const straying =
@@ -113,7 +116,7 @@ export function findSpot(curve: Curve, size: Size, ideal: number, around: Surrou
       COST.slide * Math.abs(slide) +
       COST.lift * Math.abs(lift);
     const crowding = COST.crowding * coveredArea(box, obstacles, COMFORTABLE_CLEARANCE);
-    return { box, fraction, covered, cost: hiding + straying + crowding };
+    return { box, fraction, isBlocked, cost: hiding + straying + crowding };
   }
 
   const candidates = [];
@@ -127,7 +130,12 @@ export function findSpot(curve: Curve, size: Size, ideal: number, around: Surrou
 }
 
 /** Scan a whole picture for the free place nearest to a box. If there is none, the box stays. */
-export function findRoom(box: Box, obstacles: Box[], picture: Size): Box {
+export function findRoom(
+  box: Box,
+  obstacles: Box[],
+  picture: Size,
+  isMisleading = (_: Box) => false,
+): Box {
   const padding = 5;
   const min = { x: box.width / 2 + EDGE, y: box.height / 2 + 6 };
   const max = {
@@ -140,7 +148,11 @@ export function findRoom(box: Box, obstacles: Box[], picture: Size): Box {
     for (let y = min.y; y < max.y; y += 4) {
       const place = { ...box, x, y };
       const distance = getDistance(box, place);
-      if (distance < bestDistance && !coveredArea(place, obstacles, padding)) {
+      if (
+        distance < bestDistance &&
+        !coveredArea(place, obstacles, padding) &&
+        !isMisleading(place)
+      ) {
         best = place;
         bestDistance = distance;
       }

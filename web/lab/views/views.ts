@@ -12,7 +12,7 @@ import { createLogs } from "./logs/logs.ts";
 import { NetworkView } from "./network/network.ts";
 import { createRing } from "./ring/ring.ts";
 import { SpacetimeView } from "./spacetime/spacetime.ts";
-import type { Context, View } from "./view.ts";
+import type { Context, Display, View } from "./view.ts";
 
 const MAX_CARDS = 5;
 const MAX_VOTERS_AS_CARDS = 3;
@@ -26,6 +26,12 @@ export function chooseBoard(run: Pick<Scene, "logs" | "nodes">) {
   const nodeCount = run.nodes.length;
   if (nodeCount > MAX_CARDS || (countsVotes && nodeCount > MAX_VOTERS_AS_CARDS)) return "ring";
   return "cards";
+}
+
+/** Return the view for a widget whose author has named none, or undefined to leave it to each run. */
+export function chooseView(scenes: Scene[]): Display["view"] {
+  const suits = (scene: Scene) => scene.prefersDiagram && chooseBoard(scene) === "cards";
+  return scenes.every(suits) ? "spacetime" : undefined;
 }
 
 /** Create the view that the context asks for, or else the one that suits its run. */

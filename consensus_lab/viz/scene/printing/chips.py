@@ -2,7 +2,7 @@
 
 from consensus_lab.viz.scene.types import Chip, Chips
 
-NONE: Chips = [{"word": "none"}]  # how None and empty collections are printed
+NONE: Chips = [{"word": "none"}]  # how None, a ballot of round 0 and an empty `Phrase` are printed
 
 
 def to_text(chips: Chips, separator: str = " ") -> str:

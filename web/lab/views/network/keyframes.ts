@@ -20,7 +20,7 @@ import type { Box, Size } from "../boxes.ts";
 import { mix, type Curve } from "../curves.ts";
 import type { Context } from "../view.ts";
 import type { Board } from "./board.ts";
-import { PillPlacer, type Pill } from "./pills.ts";
+import { PillPlacer, type Pill, type PillRequest } from "./pills.ts";
 
 const MAX_PER_LINK = 3; // the latest of the messages that aren't in focus
 const MAX_BACKGROUND_PILLS = 3; // With more messages than this out of focus, they are all dots.
@@ -149,26 +149,42 @@ class KeyframeBuilder {
     this.#pills.clear();
 
     if (keepsPrevious) {
-      for (const [message, note] of this.#notes) {
+      for (const message of this.#notes.keys()) {
         const pill = previous?.get(message)?.pill;
         if (!pill || !this.#lacksPill(message)) continue;
-        if (placer.keep(pill, note)) this.#pills.set(message, pill);
+        if (placer.keep(pill, this.#requestPill(message, false))) this.#pills.set(message, pill);
       }
     }
-    for (const [message, note] of this.#notes) {
+    for (const message of this.#notes.keys()) {
       if (!this.#lacksPill(message)) continue;
-      const { curve: route, pill: size } = getShape(message);
       // Leaving its route is a pill's last resort, except in a game, where it names its receiver.
       const mayStray = this.#context.isGame || (!keepsPrevious && this.#focused.includes(message));
-      const pill = placer.place({
-        route,
-        size,
-        note,
-        ideal: this.#getIdealPlace(message),
-        mayStray,
-      });
+      const pill = placer.place(this.#requestPill(message, mayStray));
       if (pill) this.#pills.set(message, pill);
     }
+  }
+
+  #requestPill(message: Message, mayStray: boolean): PillRequest {
+    const { getShape } = this.#setting;
+    const { curve: route, pill: size } = getShape(message);
+    // Only these have a whole arrow. In a game, a pill names its receiver, so it can't mislead.
+    const hasArrow = (other: Message) =>
+      this.#focused.includes(other) || this.#background.length <= MAX_BACKGROUND_PILLS;
+    const others = [...this.#notes.keys()].filter(
+      (other) => other !== message && !this.#context.isGame,
+    );
+    const isOnRoute = ({ from, to }: Message) => from === message.from && to === message.to;
+    // The arrow of a message that has just ended says what became of it, and of no other.
+    const hasEnded = (other: Message) => !isInFlight(other, this.#stop.k);
+    return {
+      route,
+      size,
+      note: this.#notes.get(message)!,
+      ideal: this.#getIdealPlace(message),
+      rivals: others.filter(hasArrow).map((other) => getShape(other).curve),
+      isRouteTaken: !this.#focused.includes(message) && others.filter(isOnRoute).some(hasEnded),
+      mayStray,
+    };
   }
 
   /** Return whether a message should have a pill, and has none yet. */

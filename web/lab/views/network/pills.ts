@@ -10,6 +10,7 @@ import {
   coveredArea,
   findRoom,
   findSpot,
+  overlapArea,
   square,
   type Box,
   type Size,
@@ -21,6 +22,7 @@ import type { Board } from "./board.ts";
 export const NOTE_HEIGHT = 17;
 const DOCK_GAP = 4;
 const TIP_SIZE = 8;
+const FRACTIONS = Array.from({ length: 25 }, (_, i) => i / 24); // at which a route is tested
 
 /** The box of a pill, which is at or near a fraction of its route. */
 export interface Pill extends Box {
@@ -39,6 +41,9 @@ export interface PillRequest {
   note: string;
   /** The fraction of the route at which the pill would be best. */
   ideal: number;
+  /** The routes of the other messages in view, and whether one that has ended had this route. */
+  rivals: Curve[];
+  isRouteTaken: boolean;
   /** Whether it may go anywhere in the picture, if there is no room near its route. */
   mayStray: boolean;
 }
@@ -47,6 +52,15 @@ export interface PillRequest {
 export function addNote(pill: Box, note: string): Box {
   if (!note) return pill;
   return { ...pill, y: pill.y + NOTE_HEIGHT / 2, height: pill.height + NOTE_HEIGHT };
+}
+
+const isOn = (box: Box, route: Curve) =>
+  FRACTIONS.some((fraction) => overlapArea(box, square(pointAt(route, fraction))));
+
+/** Return whether a pill would be on another message's arrow, and not on one that is its own. */
+function isMisleading(box: Box, { route, rivals, isRouteTaken }: PillRequest) {
+  if (isOn(box, route)) return isRouteTaken;
+  return rivals.some((rival) => isOn(box, rival));
 }
 
 export class PillPlacer {
@@ -72,9 +86,10 @@ export class PillPlacer {
    * Claim the place that a pill had before, and return whether it was still free. With a dock this
    * always fails, because the dock is filled from the top at every stop.
    */
-  keep(pill: Pill, note: string) {
-    const box = addNote(pill, note);
+  keep(pill: Pill, request: PillRequest) {
+    const box = addNote(pill, request.note);
     if (this.#dockY !== undefined || coveredArea(box, this.#obstacles)) return false;
+    if (isMisleading(pill, request)) return false;
     this.#obstacles.push(box);
     return true;
   }
@@ -97,9 +112,13 @@ export class PillPlacer {
     return { x: this.#board.width / 2, y: top + height / 2, width, height, fraction: ideal };
   }
 
-  #placeOnRoute({ route, size: { width, height }, note, ideal, mayStray }: PillRequest) {
+  #placeOnRoute(request: PillRequest) {
+    const { route, note, ideal, mayStray } = request;
+    const { width, height } = request.size;
     const obstacles = this.#obstacles;
     const noteHeight = note ? NOTE_HEIGHT : 0;
+    const misleads = ({ x, y }: Box) =>
+      isMisleading({ x, y: y - noteHeight / 2, width, height }, request);
     // The search is for one box around the pill and its note, whose center is below the route.
     const spot = findSpot(
       shiftCurve(route, 0, noteHeight / 2),
@@ -109,10 +128,12 @@ export class PillPlacer {
         picture: this.#board,
         obstacles,
         otherCurves: this.#routes.filter((other) => other !== route),
+        isMisleading: misleads,
       },
     );
-    const box = spot.covered && mayStray ? findRoom(spot.box, obstacles, this.#board) : spot.box;
-    if (coveredArea(box, obstacles, CLEARANCE)) return;
+    const box =
+      spot.isBlocked && mayStray ? findRoom(spot.box, obstacles, this.#board, misleads) : spot.box;
+    if (coveredArea(box, obstacles, CLEARANCE) || misleads(box)) return;
     obstacles.push(box, square(pointAt(route, 1), TIP_SIZE));
     return { x: box.x, y: box.y - noteHeight / 2, width, height, fraction: spot.fraction };
   }

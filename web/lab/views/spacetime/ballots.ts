@@ -6,14 +6,14 @@
  * In Raft, a candidacy is drawn like a ballot, and takes its term's color once it has won.
  */
 
-import { chipsText } from "../../scene/chips.ts";
+import { chipsText, isBlank } from "../../scene/chips.ts";
 import type { Run } from "../../scene/run.ts";
 import type { NodeState, Span } from "../../scene/types.ts";
 import { nodeGlyph } from "../glyphs.ts";
 import { attrs, g, path, svg, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { createMark, type Item } from "./item.ts";
-import type { Layout } from "./layout.ts";
+import type { Layout } from "./coordinates.ts";
 
 // In pixels.
 const BAR_HEIGHT = 14;
@@ -32,12 +32,12 @@ interface Ballot extends Span {
 }
 
 /**
- * Return a field as text, or "" if it is None or empty, which Python prints as "none". It is also
- * "" while the node is down, so a crash ends a ballot.
+ * Return a field as text, or "" if it is None or empty. It is also "" while the node is down, so a
+ * crash ends a ballot.
  */
 function readField({ state, fields }: NodeState, name: string) {
-  const text = chipsText(new Map(fields).get(name) ?? []);
-  return state === "crashed" || text === "none" ? "" : text;
+  const value = new Map(fields).get(name) ?? [];
+  return state === "crashed" || isBlank(value) ? "" : chipsText(value);
 }
 
 /** Return whether a run's bars are Raft's candidacies. */

@@ -4,7 +4,7 @@ import { shortenNames } from "../../shared/fitting.ts";
 import { formatId } from "../nodes.ts";
 import { attrs, svg } from "../svg.ts";
 import { NARROW_WIDTH, type Context } from "../view.ts";
-import type { Layout } from "./layout.ts";
+import type { Layout } from "./coordinates.ts";
 
 const NAME_FONT = [15, 650] as const;
 const ID = { fontSize: 12, gap: 6, lineHeight: 14 };

@@ -2,45 +2,62 @@
  * The space-time diagram: one lifeline per node, an arrow per message, and a cursor at the present.
  *
  * The diagram itself is still. A frame only moves the cursor, a veil that hides the future to its
- * right, and the window if the run is too long to fit. layout.ts maps times and nodes to pixels,
- * items.ts lists what to draw, and labels.ts names what is in focus, and notes.ts names the rest.
+ * right, and the window if the run is too long to fit. layout.ts decides where everything goes,
+ * items.ts lists what to draw, and focus_labels.ts adds what a caption is about.
  */
 
 import { getFocus } from "../../scene/focus.ts";
-import { createSpanIndex } from "../../scene/timeline.ts";
-import { createId } from "../../shared/values.ts";
+import { bisect, createSpanIndex } from "../../scene/timeline.ts";
+import { pluralize } from "../../shared/text.ts";
+import { clamp, classes, createId } from "../../shared/values.ts";
 import { createCache } from "../cache.ts";
-import { attrs, g, move, path, svg, setChildren, translate } from "../svg.ts";
-import type { Context, Frame, View } from "../view.ts";
+import {
+  attrs,
+  g,
+  move,
+  path,
+  setChildren,
+  setText,
+  svg,
+  translate,
+  updateAttribute,
+} from "../svg.ts";
+import { isSpacedByLabels, type Context, type Frame, type View } from "../view.ts";
 import { drawKey } from "./ballots.ts";
+import { BLEED, type Layout, type Viewport } from "./coordinates.ts";
+import { drawChoice, drawFocusedArrows, drawFocusLabels } from "./focus_labels.ts";
 import type { Item } from "./item.ts";
 import { listItems } from "./items.ts";
-import { drawChoice, drawLabels } from "./labels.ts";
-import { layOutDiagram, type Layout } from "./layout.ts";
-import { drawFields, drawTicks } from "./margins.ts";
+import { isShown } from "./labels.ts";
+import { layOutDiagram } from "./layout.ts";
+import { drawFields } from "./margin_fields.ts";
 import { drawName } from "./names.ts";
-import { createAnnotator } from "./notes.ts";
-import { drawState } from "./state.ts";
+import { drawAxis, drawTicks } from "./time_axis.ts";
 import { drawBadge } from "./violation.ts";
 
-const MARGIN = 2; // pixels above the diagram
+// In pixels.
+const MARGIN = 2; // above the diagram
+const LOOKAHEAD = 140; // from the cursor to the end of a window that hides the future
+const OVERHANG = 10; // of the window, past the end of the lifelines
+const CUT_OPACITY = 0.45;
 const DESCRIPTION = "Space-time diagram: one line per node, with time running left to right";
 
 export class SpacetimeView implements View {
   readonly el: SVGSVGElement;
+  readonly panRange: number;
   readonly #context: Context;
   readonly #layout: Layout;
   readonly #findItems: (first: number, last: number) => Item[];
-  readonly #annotate?: ReturnType<typeof createAnnotator>;
   /** These slide with the window. */
   readonly #layers = { lifelines: g(), timers: g(), arrows: g(), marks: g(), labels: g() };
+  readonly #focus = { arrows: g(), labels: g() };
   readonly #fields = g();
-  readonly #column = g();
-  /** By node. */
-  readonly #cacheStates: ReturnType<typeof createCache<SVGElement>>[];
+  readonly #axis = g();
   readonly #veil: SVGElement;
   readonly #cursor: SVGElement;
-  readonly #cacheStep = createCache();
+  readonly #edges: Record<"earlier" | "later", ReturnType<typeof drawEdge>>;
+  readonly #cacheItems = createCache();
+  readonly #cacheFocus = createCache();
   readonly #cacheHighlights = createCache();
   /** The items that are in the DOM. */
   #items = new Map<Item, SVGElement>();
@@ -52,76 +69,89 @@ export class SpacetimeView implements View {
     const { lifelines, timers, arrows, marks, labels } = this.#layers;
     this.#context = context;
     this.#layout = layout;
+    this.panRange = Math.max(Math.round(layout.length - (right - left)), 0);
     this.#findItems = createSpanIndex(listItems(context, layout), context.run.stepCount);
-    if (layout.isAnnotated) this.#annotate = createAnnotator(context, layout);
-    this.#cacheStates = names.map(() => createCache<SVGElement>());
     this.#veil = svg("rect.veil", attrs({ y: MARGIN, width, height: height - MARGIN }));
     this.#cursor = g(
       !context.isDetailed && names.map((_, node) => path("guide", `M10 ${toY(node)}H${width}`)),
       path("cursor", `M0 ${toY(0) - 12}V${axis}`),
     );
+    this.#edges = { earlier: drawEdge(layout, -1), later: drawEdge(layout, 1) };
     this.el = svg(
-      layout.isAnnotated ? "svg.cl-time.annotated" : "svg.cl-time",
+      "svg",
+      attrs({ class: classes("cl-time", isSpacedByLabels(context) && "labeled") }),
       attrs({ viewBox: `0 0 ${width} ${height}`, height }),
       attrs({ role: "group", "aria-label": DESCRIPTION }),
       names.map((_, node) => drawName(context, layout, node)),
       this.#fields,
       clip(layout, lifelines, timers, arrows),
-      this.#veil,
-      clip(layout, marks),
-      layout.isWindowed && drawEdgeFades(layout),
-      svg("svg", attrs({ width: right + 1 }), this.#cursor),
-      path("axis", `M${left} ${axis}H${right}m-6 -3.5l6 3.5l-6 3.5`),
-      svg("text.axis-name", attrs({ x: right, y: axis + 17 }), "time"),
-      clip(layout, labels),
-      this.#column,
+      clip(layout, this.#veil, this.#cursor),
+      clip(layout, marks, this.#focus.arrows, labels),
+      this.panRange > 0 && [this.#edges.earlier.el, this.#edges.later.el],
+      this.#axis,
+      clip(layout, this.#focus.labels),
       context.view === "ballots" && drawKey(context.run, layout),
     );
   }
 
+  follow(u: number) {
+    const { left, right, toX } = this.#layout;
+    const { isSparse, isDetailed } = this.#context;
+    const half = (right - left) / 2;
+    const ahead = isSparse || isDetailed ? half : Math.min(LOOKAHEAD, half);
+    return clamp(toX(u) + ahead - 2 * half, 0, this.panRange);
+  }
+
   draw(frame: Frame) {
     const { run } = this.#context;
-    const { left, toX, getWindowStart } = this.#layout;
-    const { u, stops = [], focus, selected, hovered } = frame;
+    const { left, right, xs, toX } = this.#layout;
+    const { u, stops = [], focus, selected, hovered, pan, showsTimes } = frame;
     const k = run.stepAt(u);
-    const start = toX(getWindowStart(u));
-    for (const layer of Object.values(this.#layers)) move(layer, -start, 0);
-    for (const part of [this.#veil, this.#cursor]) move(part, left + toX(u) - start, 0);
+    const start = pan ?? this.follow(u);
+    for (const layer of [this.#layers, this.#focus].flatMap(Object.values)) move(layer, -start, 0);
+    for (const part of [this.#veil, this.#cursor]) move(part, toX(u) - start, 0);
+    this.el.classList.toggle("ended", u >= run.displayEnd);
 
-    // Everything above runs on every frame. The rest runs only if the step or the focus changes.
+    // Everything above runs on every frame. The rest runs only if the steps or the focus change.
+    const first = bisect(xs, start - BLEED);
+    const last = bisect(xs, start + right - left + OVERHANG);
     const keys = [k, focus, ...stops];
-    this.#cacheStep(keys, () => {
-      this.#showItems(k);
-      this.#showLabels(k, frame);
-    });
-    this.#cacheHighlights([selected?.msg, hovered?.msg, ...keys], () => {
-      for (const arrow of this.el.querySelectorAll<SVGElement>(".arr")) {
+    this.#cacheItems([first, last, ...keys], () => this.#showItems(first, last, k, frame));
+    this.#cacheFocus([pan, showsTimes, ...keys], () => this.#showFocus(k, frame));
+    this.#cacheHighlights([selected?.msg, hovered?.msg, first, last, pan, ...keys], () => {
+      for (const arrow of this.el.querySelectorAll<SVGElement>(".message")) {
         arrow.classList.toggle("sel", Number(arrow.dataset.m) === selected?.msg);
         arrow.classList.toggle("hovered", Number(arrow.dataset.m) === hovered?.msg);
       }
     });
+    if (!this.panRange) return;
+    // A text that the window cuts recedes, since the rest of it could be misread.
+    for (const [{ label }, el] of this.#items) {
+      if (!label) continue;
+      const { x, width } = label.box;
+      const isCut =
+        x - width / 2 < start - BLEED || x + width / 2 > start + right - left + OVERHANG;
+      updateAttribute(el, "opacity", isCut ? CUT_OPACITY : 1);
+    }
+    const later = k > last ? `${pluralize(k - last, "later event")} →` : "";
+    this.#edges.earlier.show(
+      start > 0,
+      `← ${first ? pluralize(first, "earlier event") : "the start"}`,
+    );
+    this.#edges.later.show(start < this.panRange, later);
   }
 
-  /** Keep only the items in the DOM that can be visible between step k and the next. */
-  #showItems(k: number) {
-    const { run, isDetailed } = this.#context;
-    const { span, isWindowed, getWindowStart } = this.#layout;
-    const first = run.stepAt(getWindowStart(run.displayTimes[k])) - 1;
-    const last = run.stepAt(getWindowStart(run.displayTimes[k + 1] ?? run.displayEnd) + span) + 1;
-    // Half of a figure's window is the future, which it hides, apart from the marks of no step.
-    const isHidden = (item: Item) =>
-      isWindowed &&
-      !isDetailed &&
-      item.first > k + 1 &&
-      (item.layer !== "marks" || !!item.revealedAt);
-    const inWindow = this.#findItems(Math.max(first, 0), Math.min(last, run.stepCount));
-    const items = inWindow.filter((item) => !isHidden(item));
+  /** Keep only the items in the DOM that are in the window, which has the steps from `first` to `last`. */
+  #showItems(first: number, last: number, k: number, frame: Frame) {
+    const narrowing = findNarrowing(frame, k);
+    const items = this.#findItems(Math.max(first - 1, 0), last + 1).filter(
+      ({ label }) => !label || isShown(label, k, narrowing),
+    );
     const drawn = this.#items;
     this.#items = new Map(items.map((item) => [item, drawn.get(item) ?? item.draw()]));
     for (const [{ revealedAt = 0 }, el] of this.#items)
       el.classList.toggle("future", revealedAt > k);
     for (const [name, layer] of Object.entries(this.#layers)) {
-      if (name === "labels") continue;
       const inLayer = items.filter((item) => item.layer === name);
       setChildren(
         layer,
@@ -130,28 +160,32 @@ export class SpacetimeView implements View {
     }
   }
 
-  #showLabels(k: number, { stops = [], ...frame }: Frame) {
-    const { run, isDetailed } = this.#context;
+  #showFocus(k: number, frame: Frame) {
+    const context = this.#context;
+    const { run, view, isDetailed } = context;
+    const { stops = [], pan, showsTimes } = frame;
     const layout = this.#layout;
     const focus = frame.focus ?? getFocus(run, stops, k);
-    // Lay them out for the window at the stop, or at the step, so that they hold still within a
-    // step.
-    const time = stops.find((stop) => stop.k === k)?.u ?? run.displayTimes[k];
-    const windowX = layout.toX(layout.getWindowStart(time));
-    const left = windowX + 2 - layout.bleed;
-    const right = windowX + layout.right - layout.left + 6;
-    const viewport = { ...this.#context, layout, k, focus, left, right };
-    this.#ticks = drawTicks(viewport, this.#ticks);
+    // Lay it out for the window at the stop, or at the step, so that it holds still within a step.
+    const start = pan ?? this.follow(stops.find((stop) => stop.k === k)?.u ?? run.displayTimes[k]);
+    const right = start + layout.right - layout.left + 6;
+    const viewport: Viewport = { ...context, layout, k, focus, left: start + 2 - BLEED, right };
+
+    const hasAxis = (showsTimes && run.seed !== null) || !isSpacedByLabels(context);
+    this.el.classList.toggle("timed", hasAxis);
+    if (hasAxis !== this.#axis.hasChildNodes())
+      setChildren(this.#axis, hasAxis ? drawAxis(layout) : []);
+    this.#ticks = hasAxis ? drawTicks(viewport, this.#ticks) : new Map();
     const labels = [...this.#ticks.values()];
-    if (viewport.view === "ballots") labels.push(...drawChoice(viewport));
-    else if (!isDetailed) labels.push(...drawLabels(viewport, this.#annotate?.(viewport)));
-    setChildren(this.#layers.labels, [...labels, ...drawBadge(viewport)]);
-    if (layout.columnWidth) {
-      const states = run.states[k].map((state, node) =>
-        this.#cacheStates[node]([state], () => drawState(viewport, node, state)),
-      );
-      setChildren(this.#column, states);
+    if (view === "ballots") {
+      labels.push(...drawChoice(viewport));
+    } else if (!isDetailed) {
+      // At the end of a run, the last step is no more important than the others.
+      const isPlain = k === run.stepCount && !context.isSparse && !findNarrowing(frame, k);
+      setChildren(this.#focus.arrows, isPlain ? [] : drawFocusedArrows(viewport));
+      labels.push(...drawFocusLabels(viewport));
     }
+    setChildren(this.#focus.labels, [...labels, ...drawBadge(viewport)]);
     setChildren(
       this.#fields,
       run.names.flatMap((_, node) => drawFields(viewport, node)),
@@ -159,29 +193,44 @@ export class SpacetimeView implements View {
   }
 }
 
+/** Return the focus that the author has given to the current caption, which hides other labels. */
+function findNarrowing({ stops = [] }: Frame, k: number) {
+  const { focus } = stops.find((stop) => stop.k >= k) ?? {};
+  return focus?.isImplied ? undefined : focus;
+}
+
 /**
  * Show layers to the right of the node names, with their x = 0 at the start of the lifelines. A
  * nested `svg` element does the clipping, since it hides whatever overflows it.
  */
-function clip({ left, right, width, height, bleed, isWindowed }: Layout, ...layers: Element[]) {
-  const x = left - bleed;
-  const end = isWindowed ? right + 10 : width;
+function clip({ left, right, height }: Layout, ...layers: Element[]) {
+  const x = left - BLEED;
   return svg(
     "svg",
-    attrs({ x, y: MARGIN, width: end - x, height: height - MARGIN }),
-    g(attrs({ transform: translate(bleed, -MARGIN) }), layers),
+    attrs({ x, y: MARGIN, width: right + OVERHANG - x, height: height - MARGIN }),
+    g(attrs({ transform: translate(BLEED, -MARGIN) }), layers),
   );
 }
 
-/** Fade out both sides of a sliding window. */
-function drawEdgeFades({ left, right, height, bleed }: Layout) {
+/** Draw a side of a sliding window, which fades out and says how many events lie beyond it. */
+function drawEdge({ left, right, axis }: Layout, side: -1 | 1) {
   const id = createId();
+  const x = side < 0 ? left - BLEED : right + OVERHANG;
   const stop = (offset: number) => svg("stop", attrs({ offset, "stop-opacity": 1 - offset }));
-  const side = (transform: string) =>
-    svg("rect", attrs({ fill: `url(#${id})`, width: 16, height: height - MARGIN, transform }));
-  return [
+  const transform = `${translate(x, MARGIN)}scale(${-side} 1)`;
+  const count = svg(
+    "text.beyond",
+    attrs({ x, y: axis + 17, "text-anchor": side < 0 ? "start" : "end" }),
+  );
+  const el = svg(
+    "g.window-edge",
     svg("linearGradient", attrs({ id }), stop(0), stop(1)),
-    side(translate(left - bleed, MARGIN)),
-    side(`${translate(right + 10, MARGIN)}scale(-1 1)`),
-  ];
+    svg("rect", attrs({ fill: `url(#${id})`, width: 16, height: axis - MARGIN, transform })),
+    count,
+  );
+  function show(isShown: boolean, text: string) {
+    el.classList.toggle("closed", !isShown);
+    setText(count, text);
+  }
+  return { el, show };
 }

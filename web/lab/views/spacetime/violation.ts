@@ -1,6 +1,6 @@
 /*
- * Marks where a run goes wrong in the space-time diagram: a ring on each node concerned, and a line
- * down to a badge under the last lifeline. All lengths are in pixels.
+ * Marks where a run goes wrong in the space-time diagram: a ring on each node concerned, and a badge
+ * under the last lifeline. All lengths are in pixels.
  */
 
 import type { Run } from "../../scene/run.ts";
@@ -11,7 +11,7 @@ import { findViolation } from "../network/outline_selection.ts";
 import { attrs, circle, g, path, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { createMark } from "./item.ts";
-import type { Layout, Viewport } from "./layout.ts";
+import type { Layout, Viewport } from "./coordinates.ts";
 
 export const RING_RADIUS = 13;
 const BADGE_GAP = 6; // above the axis
@@ -26,7 +26,7 @@ export function listCulprits(run: Run, { between, eventual, violated }: Violatio
   return eventual || violated === 0 ? [] : [run.steps[violated - 1].node];
 }
 
-export function listViolation(run: Run, { violation, axis, toX, toY }: Layout) {
+export function listViolation({ run, isSparse }: Context, { violation, axis, toX, toY }: Layout) {
   if (!violation) return [];
   function draw() {
     const x = toX(run.displayTimes[violation!.violated]);
@@ -34,7 +34,7 @@ export function listViolation(run: Run, { violation, axis, toX, toY }: Layout) {
     const top = ys.length ? ys[0] + RING_RADIUS : toY(0) - RING_RADIUS;
     return g(
       attrs({ class: "violation-mark" }),
-      path("violation-line", `M${x} ${top}V${axis - BADGE_GAP}`),
+      isSparse && path("violation-line", `M${x} ${top}V${axis - BADGE_GAP}`),
       ys.map((y) => circle("culprit", RING_RADIUS, { transform: translate(x, y) })),
     );
   }
@@ -48,14 +48,14 @@ const drawHeadline = ({ ruler }: Context, { headline, sign }: Violation, maxWidt
 export const measureBadge = (context: Context, violation: Violation, maxWidth: number) =>
   drawHeadline(context, violation, maxWidth).height + BADGE_GAP;
 
-/** Draw the badge, from the step of the violation on. */
+/** Draw the badge, from the step of the violation on. Explore has a list of verdicts instead. */
 export function drawBadge(viewport: Viewport) {
-  const { run, layout, k, left } = viewport;
-  const { violation, badgeWidth, axis, toX } = layout;
-  if (!violation || !badgeWidth || k < violation.violated) return [];
-  const { el, width, height } = drawHeadline(viewport, violation, badgeWidth);
-  const ideal = toX(run.displayTimes[violation.violated]);
-  const x = clamp(ideal, left + width / 2, left + badgeWidth - width / 2);
+  const { layout, k, left, right, isDetailed } = viewport;
+  const { violation, axis, xs } = layout;
+  if (!violation || isDetailed || k < violation.violated) return [];
+  const { el, width, height } = drawHeadline(viewport, violation, layout.right - layout.left);
+  const ideal = xs[violation.violated];
+  const x = clamp(ideal, left + width / 2, right - width / 2);
   const transform = translate(x, axis - BADGE_GAP - height / 2);
   return [g(attrs({ class: "violation", transform }), el)];
 }

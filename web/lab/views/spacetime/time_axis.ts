@@ -1,56 +1,26 @@
-/* Draws what surrounds the space-time diagram: each node's current fields, and the time axis. */
+/* Draws the axis of simulated time under the space-time diagram. */
 
 import type { Run } from "../../scene/run.ts";
 import { bisect, EPSILON } from "../../scene/timeline.ts";
-import { classes } from "../../shared/values.ts";
-import { drawChips } from "../chips.ts";
-import { isFieldNamed } from "../nodes.ts";
-import { attrs, g, path, svg, translate } from "../svg.ts";
-import { listFields, type Viewport } from "./layout.ts";
+import { attrs, g, path, svg } from "../svg.ts";
+import type { Layout, Viewport } from "./coordinates.ts";
 
 const MAX_INTERVALS = 7; // between ticks
 // In pixels.
 const DIGIT_WIDTH = 8;
 const AXIS_NAME_WIDTH = 36;
 
-/** Draw as many of a node's fields as fit above the next node. */
-export function drawFields(viewport: Viewport, node: number) {
-  const { run, layout, k, focus } = viewport;
-  const bottom = node + 1 < run.nodeCount ? layout.toY(node + 1) - 8 : layout.height;
-  const elements = [];
-  let y = layout.toY(node) + 12 + layout.idDrop;
-  for (const { name, chips } of listFields(
-    viewport,
-    node,
-    run.states[k][node],
-    layout.isAnnotated,
-  )) {
-    const { el, width, height } = drawChips(viewport, chips, layout.fieldWidth);
-    if (y + height > bottom) continue;
-    const isNamed = isFieldNamed(focus.fields, node, name);
-    elements.push(
-      g(
-        attrs({
-          class: classes("field", isNamed && "named"),
-          transform: translate(layout.edge - 1, y),
-        }),
-        isNamed &&
-          svg("rect", attrs({ x: -4, y: -2, width: width + 7, height: height + 4, rx: 7 })),
-        el,
-      ),
-    );
-    y += height + 4;
-  }
-  return elements;
-}
+export const drawAxis = ({ left, right, axis }: Layout) => [
+  path("axis", `M${left} ${axis}H${right}m-6 -3.5l6 3.5l-6 3.5`),
+  svg("text.axis-name", attrs({ x: right, y: axis + 17 }), "time"),
+];
 
 /**
  * Draw ticks at round simulated times, and return them by time. Their spacing shows where time is
  * stretched or squeezed. Those that are `drawn` already are kept.
  */
 export function drawTicks({ run, layout, left, right }: Viewport, drawn: Map<number, SVGElement>) {
-  const findStep = (x: number) =>
-    bisect(run.displayTimes, run.displayStart + x / layout.pixelsPerUnit);
+  const findStep = (x: number) => bisect(layout.xs, x);
   const start = run.simulatedTimes[findStep(left)];
   const end = run.simulatedTimes[findStep(right) + 1] ?? run.horizon ?? run.simulatedTimes.at(-1)!;
 

@@ -1,0 +1,31 @@
+/*
+ * Lets the reader move the window of a picture that is wider than its room.
+ *
+ * The picture holds still in an element that scrolls, so a finger, a wheel and a scrollbar all work,
+ * and it draws the part that has been scrolled to. Once its time changes, it follows that again.
+ */
+
+import { useEffect, useRef, useState } from "preact/hooks";
+import type { ElementRef } from "../ui/hooks.ts";
+import type { View } from "../views/view.ts";
+
+export function usePanning(ref: ElementRef, view: View | null, u: number, zoom: number) {
+  const [moved, setMoved] = useState<{ view: View | null; u: number; pan: number }>();
+  const lastScroll = useRef(0);
+  // Scrolling forces a layout, so it waits until the frame has been painted.
+  useEffect(() => {
+    if (!view?.panRange) return;
+    const element = ref.current!;
+    element.scrollLeft = view.follow!(u) * zoom;
+    lastScroll.current = element.scrollLeft;
+    setMoved(undefined);
+  }, [view, u]);
+
+  function handleScroll() {
+    const { scrollLeft } = ref.current!;
+    if (scrollLeft === lastScroll.current) return;
+    lastScroll.current = scrollLeft;
+    setMoved({ view, u, pan: Math.min(scrollLeft / zoom, view!.panRange!) });
+  }
+  return { pan: moved?.view === view && moved.u === u ? moved.pan : undefined, handleScroll };
+}

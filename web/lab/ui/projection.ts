@@ -1,0 +1,36 @@
+/* Makes the widget of a saved page fill the window and obey a clicker, so that it can be projected. */
+
+import { useLayoutEffect, useState } from "preact/hooks";
+import { type ElementRef, useEvent } from "./hooks.ts";
+import { useServices } from "./services.ts";
+
+/** In pixels. In a larger window, everything is magnified. */
+const NATURAL_SIZE = { width: 1024, height: 600 };
+
+/** Return how much to magnify a widget, and the height that it then has. It is null on any other page. */
+export function useProjection(ref: ElementRef) {
+  const { isProjected } = useServices();
+  const [projection, setProjection] = useState<{ zoom: number; height: number } | null>(null);
+  function measure() {
+    if (!isProjected) return;
+    const scale = Math.min(innerWidth / NATURAL_SIZE.width, innerHeight / NATURAL_SIZE.height);
+    const zoom = Math.max(scale, 1);
+    const top = ref.current!.parentElement!.getBoundingClientRect().top + scrollY;
+    const margin = parseFloat(getComputedStyle(document.body).paddingBottom);
+    setProjection({ zoom, height: Math.floor((innerHeight - top - margin) / zoom) });
+  }
+  useLayoutEffect(measure, []);
+  useEvent(window, "resize", measure);
+  return projection;
+}
+
+/**
+ * Handle the keys that are pressed while nothing has the focus. A frame gets none until it has the
+ * focus itself, so this takes no key from the page around it.
+ */
+export function usePageKeys(onKey: (event: KeyboardEvent) => void) {
+  const { isProjected } = useServices();
+  useEvent<KeyboardEvent>(window, "keydown", (event) => {
+    if (isProjected && event.target === document.body) onKey(event);
+  });
+}

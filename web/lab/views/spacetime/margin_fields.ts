@@ -1,0 +1,63 @@
+/* Draws the words under each node's name: its role and, in a sparse diagram, its current fields. */
+
+import { chipsText, isBlank } from "../../scene/chips.ts";
+import type { Chips, NodeState } from "../../scene/types.ts";
+import { classes } from "../../shared/values.ts";
+import { drawChips } from "../chips.ts";
+import { isFieldNamed } from "../nodes.ts";
+import { attrs, g, svg, translate } from "../svg.ts";
+import { isSpacedByLabels, type Display } from "../view.ts";
+import type { Viewport } from "./coordinates.ts";
+
+const ROLE_FIELDS = ["role", "is_leader"];
+
+/** Return the rows under a node's name. A crashed node has no role, and any node may take one over. */
+export function listFields(display: Display, node: number, state: NodeState) {
+  const { fields, roles } = display;
+  const rows: { name: string; chips: Chips }[] = [];
+  if (roles?.[node]) rows.push({ name: "", chips: [{ word: roles[node] }] });
+  if (isSpacedByLabels(display)) return rows; // Its notes have the fields.
+  const values = new Map(state.fields);
+  const roleFields = ROLE_FIELDS.filter((name) => fields?.some((names) => names?.includes(name)));
+  for (const name of new Set([...(fields?.[node] ?? []), ...roleFields])) {
+    if (state.state === "crashed" && roleFields.includes(name)) continue;
+    const value = values.get(name);
+    if (!value || isBlank(value)) continue;
+    const chips = formatField(name, value);
+    if (chips.length) rows.push({ name, chips });
+  }
+  return rows;
+}
+
+/** A role speaks for itself, so it has no label. */
+function formatField(name: string, value: Chips): Chips {
+  if (name === "role") return [{ word: chipsText(value) }];
+  if (name === "is_leader") return chipsText(value) === "True" ? [{ word: "leader" }] : [];
+  return [{ word: name }, ...value];
+}
+
+/** Draw as many of a node's fields as fit above the next node. */
+export function drawFields(viewport: Viewport, node: number) {
+  const { run, layout, k, focus } = viewport;
+  const bottom = node + 1 < run.nodeCount ? layout.toY(node + 1) - 8 : layout.height;
+  const elements = [];
+  let y = layout.toY(node) + 12 + layout.idDrop;
+  for (const { name, chips } of listFields(viewport, node, run.states[k][node])) {
+    const { el, width, height } = drawChips(viewport, chips, layout.fieldWidth);
+    if (y + height > bottom) continue;
+    const isNamed = isFieldNamed(focus.fields, node, name);
+    elements.push(
+      g(
+        attrs({
+          class: classes("field", isNamed && "named"),
+          transform: translate(layout.edge - 1, y),
+        }),
+        isNamed &&
+          svg("rect", attrs({ x: -4, y: -2, width: width + 7, height: height + 4, rx: 7 })),
+        el,
+      ),
+    );
+    y += height + 4;
+  }
+  return elements;
+}

@@ -1,0 +1,148 @@
+/*
+ * Decides what a diagram says: a label for each message, and a note for each step, with its event
+ * and the fields that it changes. Each is a list of pairs of a name and a value.
+ */
+
+import { chipText, isBlank, isWord } from "../../scene/chips.ts";
+import { createAbbreviator } from "../../scene/records.ts";
+import { formatMessage, type Run } from "../../scene/run.ts";
+import type { Chip, Chips, Message, Violation } from "../../scene/types.ts";
+import { groupBy } from "../../shared/values.ts";
+import { getField } from "../nodes.ts";
+import type { Context } from "../view.ts";
+import type { Line } from "./lines.ts";
+
+// In characters.
+const MAX_VALUE = 160;
+const MAX_REPEATED = 24; // of a collection that grows
+
+const VERBS: Record<string, string> = {
+  propose: "proposes",
+  timeout: "times out",
+  crash: "crashes",
+  restart: "restarts",
+};
+
+/** The copies of a message that leave in the same step and direction. They share a label. */
+export interface Fan {
+  messages: Message[];
+  pairs: Line[];
+}
+
+export interface Wording {
+  /** By node, the values that it starts with. */
+  initial: Line[][];
+  /** By step. */
+  notes: Line[][];
+  fans: Fan[][];
+}
+
+/** Return a text that only the copies of one message share. */
+export const identifyBroadcast = (message: Message) =>
+  `${message.sent} ${message.from} ${formatMessage(message)}`;
+
+/** Return chips as text. Boxes need commas between them, unless words separate them. */
+const joinChips = (chips: Chips) => chips.map(chipText).join(chips.some(isWord) ? " " : ", ");
+
+function clipValue(text: string) {
+  const characters = [...text.slice(0, 2 * MAX_VALUE + 1)];
+  return characters.length > MAX_VALUE ? `${characters.slice(0, MAX_VALUE).join("")}…` : text;
+}
+
+/** Return the events of step k, such as "proposes red" and "decides red". A delivery isn't one. */
+export function listEvents(run: Run, k: number): [verb: string, value?: string][] {
+  const { kind, node, mark, printed, value, decision } = run.steps[k - 1];
+  const decided = run.states[k][node].value; // A log server has none.
+  const events: [string, string?][] = VERBS[kind] ? [[VERBS[kind], printed ?? value]] : [];
+  if (mark === "decide" && decided) events.push(["decides", decision ?? decided]);
+  return events;
+}
+
+/** Return a message's contents with the names of its fields, as in "x=0, y=1", or without. */
+function formatContents({ content, fields }: Message, hasNames: boolean) {
+  const isName = (chip: Chip) => isWord(chip) && fields.some(([name]) => name === chip.word);
+  const plain = fields.flatMap(([name, value]) => [{ word: name }, ...value]);
+  // Contents that aren't each field after its name are a message's own `label`, or need no names.
+  if (!content.some(isName) || joinChips(content.slice(0, plain.length)) !== joinChips(plain))
+    return joinChips(content);
+  const values = fields.map(([name, value]) => {
+    const text = value.length > 1 ? `[${joinChips(value)}]` : joinChips(value);
+    return hasNames ? `${name}=${text}` : text;
+  });
+  return [values.join(", "), ...content.slice(plain.length).map(chipText)].join(" ");
+}
+
+/** Return the text of a value. A long collection that has only grown starts with an ellipsis. */
+function formatChange(before: string, after: string) {
+  const kept = `${before.slice(0, -1)}, `;
+  const hasGrown = /^[[{]/.test(before) && before.length > MAX_REPEATED && after.startsWith(kept);
+  return hasGrown ? `${before[0]}…, ${after.slice(kept.length)}` : after;
+}
+
+export function writeDiagram({ run, fields }: Context, violation?: Violation): Wording {
+  const abbreviate = createAbbreviator(run);
+  const shorten = (text: string) => clipValue(abbreviate(text));
+  const pair = (name: string, value?: string): Line =>
+    value
+      ? [
+          ["muted", name],
+          ["strong", shorten(value)],
+        ]
+      : [["muted", name]];
+  const read = (k: number, node: number, name: string) => getField(run.states[k][node], name);
+  const noted = run.names.map(
+    (_, node) => fields?.[node] ?? ["role", ...(run.telling?.[node] ?? run.shown[node])],
+  );
+
+  /** A field that starts blank is left out, unless the author or a violation is about it. */
+  function writeStart(node: number) {
+    const isAskedFor = (name: string) =>
+      fields?.[node] || violation?.reads?.some((read) => read[0] === node && read[1] === name);
+    return noted[node].flatMap((name) => {
+      const value = read(0, node, name);
+      const isDull = isBlank(value) || ["0", "False"].includes(joinChips(value));
+      return value.length && (isAskedFor(name) || !isDull) ? [pair(name, joinChips(value))] : [];
+    });
+  }
+  function writeStep(k: number) {
+    const { kind, node, name: timer } = run.steps[k - 1];
+    const pairs = listEvents(run, k).map(([verb, value]) => pair(verb, value));
+    if (kind === "timeout")
+      pairs[0] = [
+        ["muted", "timeout"],
+        ["plain", clipValue(timer!)],
+      ];
+    for (const name of new Set(noted[node])) {
+      const before = joinChips(read(k - 1, node, name));
+      const after = joinChips(read(k, node, name));
+      if (after !== before) pairs.push(pair(name, formatChange(before, after)));
+    }
+    for (const { text } of majorities.get(k) ?? []) pairs.push([["plain", text]]);
+    return pairs;
+  }
+
+  const firstUses = new Map<string, string>(); // by the name of a message
+  function writeFan(messages: Message[]): Fan {
+    const [message] = messages;
+    const broadcast = identifyBroadcast(message);
+    if (!firstUses.has(message.label)) firstUses.set(message.label, broadcast);
+    const contents = shorten(formatContents(message, firstUses.get(message.label) === broadcast));
+    const name: Line = [["strong", message.label]];
+    return { messages, pairs: [contents ? [...name, ["plain", contents]] : name] };
+  }
+
+  const majorities = groupBy(run.majorities ?? [], ({ step }) => step);
+  const traveling = run.messages.filter(({ from, to }) => from !== to);
+  const sends = groupBy(traveling, ({ sent }) => sent);
+  const getFan = (message: Message) => `${message.to > message.from} ${identifyBroadcast(message)}`;
+  const wording: Wording = {
+    initial: run.names.map((_, node) => writeStart(node)),
+    notes: [],
+    fans: [],
+  };
+  for (let k = 0; k <= run.stepCount; k++) {
+    wording.notes.push(k ? writeStep(k) : []);
+    wording.fans.push([...groupBy(sends.get(k) ?? [], getFan).values()].map(writeFan));
+  }
+  return wording;
+}
