@@ -65,11 +65,11 @@ export function drawFocusLabels(viewport: Viewport) {
   if (!labels.length) return [];
   const lifelines = run.names.map((_, node) => layout.toY(node));
   const placer = new Placer(lifelines, { left: -Infinity, top: 0, bottom: layout.height });
-  for (const label of layout.labels) if (isShown(label, k, focus)) placer.addBox(label.box);
+  for (const label of layout.labels) if (isShown(label, k, focus)) placer.boxes.add(label.box);
   for (const message of listFocused(viewport)) {
     const stroke = layout.arrows.get(message)!;
-    placer.addStroke(stroke);
-    placer.addBox(square(stroke.end, 2));
+    placer.strokes.add(stroke);
+    placer.boxes.add(square(stroke.end, 2));
   }
   return labels.flatMap(({ el, width, height, places, message }) => {
     const inView = places.map(({ x, y }, rank) => {
@@ -81,7 +81,7 @@ export function drawFocusLabels(viewport: Viewport) {
       width,
       height,
     };
-    placer.addBox(box);
+    placer.boxes.add(box);
     // A message that is yet to be sent has room kept for it, so that no label moves when it is.
     if (message && message.sent > k) return [];
     return g(attrs({ class: "focus-label", transform: translate(box.x, box.y) }), el);

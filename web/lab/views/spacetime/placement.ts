@@ -31,7 +31,7 @@ interface Exceptions {
   drafted?: { boxes: Box[]; strokes: Stroke[] };
 }
 
-export const overlaps = (a: Box, b: Box) =>
+const overlaps = (a: Box, b: Box) =>
   Math.abs(a.x - b.x) < (a.width + b.width) / 2 + CLEARANCE &&
   Math.abs(a.y - b.y) < (a.height + b.height) / 2 + CLEARANCE;
 
@@ -50,34 +50,38 @@ export function crosses({ start, end }: Stroke, { x, y, width, height }: Box, ma
   );
 }
 
-const toStrip = (x: number) => Math.floor(x / STRIP_WIDTH);
+const toStrip = (x: number) => Math.max(Math.floor(x / STRIP_WIDTH), 0);
 
 /** Files things under the vertical strips that they touch, so that a search doesn't scan the run. */
-class Strips<Item> {
-  readonly #strips = new Map<number, { item: Item; first: number }[]>();
+export class Strips<Item> {
+  readonly #strips: Item[][] = [];
+  readonly #getSpan: (item: Item) => [left: number, right: number];
 
-  add(item: Item, left: number, right: number) {
-    const first = toStrip(left);
-    for (let i = first; i <= toStrip(right); i++) {
-      if (!this.#strips.has(i)) this.#strips.set(i, []);
-      this.#strips.get(i)!.push({ item, first });
-    }
+  constructor(getSpan: (item: Item) => [left: number, right: number]) {
+    this.#getSpan = getSpan;
   }
-  /** Return the items that may be between two x coordinates, each once. */
+  #list(left: number, right: number) {
+    const strips = [];
+    for (let i = toStrip(left); i <= toStrip(right); i++) strips.push((this.#strips[i] ??= []));
+    return strips;
+  }
+  add(item: Item) {
+    for (const strip of this.#list(...this.#getSpan(item))) strip.push(item);
+  }
+  remove(item: Item) {
+    for (const strip of this.#list(...this.#getSpan(item))) strip.splice(strip.indexOf(item), 1);
+  }
+  /** Return the items that may be between two x coordinates. Some may be repeated. */
   find(left: number, right: number) {
-    const found: Item[] = [];
-    const start = toStrip(left - CLEARANCE);
-    for (let i = start; i <= toStrip(right + CLEARANCE); i++)
-      for (const { item, first } of this.#strips.get(i) ?? [])
-        if (Math.max(first, start) === i) found.push(item);
-    return found;
+    return ([] as Item[]).concat(...this.#list(left - CLEARANCE, right + CLEARANCE));
   }
 }
 
+export const getSides = ({ x, width }: Box): [number, number] => [x - width / 2, x + width / 2];
+
 export class Placer {
-  readonly #boxes = new Strips<Box>();
-  readonly #removed = new Set<Box>();
-  readonly #strokes = new Strips<Stroke>();
+  readonly boxes = new Strips(getSides);
+  readonly strokes = new Strips<Stroke>(({ start, end }) => [start.x, end.x]);
   readonly #isInside: (box: Box) => boolean;
 
   /** A text must be in `bounds`, and between the `lifelines`, which are y coordinates. */
@@ -89,41 +93,26 @@ export class Placer {
       lifelines.every((line) => Math.abs(y - line) >= height / 2 + 2 * CLEARANCE);
   }
 
-  addBox(box: Box) {
-    this.#boxes.add(box, box.x - box.width / 2, box.x + box.width / 2);
-  }
-  removeBox(box: Box) {
-    this.#removed.add(box);
-  }
-  addStroke(stroke: Stroke) {
-    this.#strokes.add(stroke, stroke.start.x, stroke.end.x);
-  }
-  findBoxes(left: number, right: number) {
-    return this.#boxes.find(left, right).filter((box) => !this.#removed.has(box));
-  }
-  findStrokes(left: number, right: number) {
-    return this.#strokes.find(left, right);
-  }
-
   /** Return the cheapest free box of a size, if there is one. */
   find({ width, height }: Size, places: Place[], { own = [], replaces, drafted }: Exceptions = {}) {
-    if (!places.length) return;
-    const left = Math.min(...places.map(({ x }) => x)) - width / 2;
-    const right = Math.max(...places.map(({ x }) => x)) + width / 2;
-    const taken = this.findBoxes(left, right).filter((box) => box !== replaces);
-    const strokes = this.findStrokes(left, right).filter((stroke) => !own.includes(stroke));
-    taken.push(...(drafted?.boxes ?? []));
-    strokes.push(...(drafted?.strokes ?? []));
     let best: { box: Box; cost: number } | undefined;
-    for (let { x, y, cost } of places) {
-      const limit = best?.cost ?? Infinity;
-      if (cost >= limit) continue;
-      const box = { x, y, width, height };
-      if (!this.#isInside(box) || taken.some((other) => overlaps(box, other))) continue;
-      for (const stroke of strokes)
-        if (crosses(stroke, box, CLEARANCE) && (cost += CROSSING) >= limit) break;
-      if (cost < limit) best = { box, cost };
+    for (const place of places.sort((a, b) => a.cost - b.cost)) {
+      if (best && place.cost >= best.cost) break;
+      const box = { x: place.x, y: place.y, width, height };
+      if (!this.#isInside(box) || !this.isFree(box, replaces)) continue;
+      if (drafted?.boxes.some((other) => overlaps(box, other))) continue;
+      const strokes = this.strokes.find(...getSides(box)).concat(drafted?.strokes ?? []);
+      const covered = strokes.filter(
+        (each) => crosses(each, box, CLEARANCE) && !own.includes(each),
+      );
+      const cost = place.cost + CROSSING * new Set(covered).size;
+      if (!best || cost < best.cost) best = { box, cost };
     }
     return best;
+  }
+
+  isFree(box: Box, ignored?: Box) {
+    const isInTheWay = (other: Box) => other !== ignored && overlaps(box, other);
+    return !this.boxes.find(...getSides(box)).some(isInTheWay);
   }
 }

@@ -8,8 +8,8 @@ import { crosses, CROSSING, type Place, type Stroke } from "./placement.ts";
 export const NOTE_GAPS = [7, 12, 17];
 const NOTE_SLIDES = [0, 0.5, -0.5, 1, -1];
 const ASIDE = 12; // from a mark to a note that is wholly to its left
-const MAX_LEVELS = 24; // along an arrow
-const MIN_STRIDE = 5;
+const STRIDE = 6; // between two places along an arrow, at least
+const OFF_CENTER = 25; // the cost of a label that its arrows enter near one end
 const FAN_DEPTH = 30; // from the sender's lifeline, at best
 const INSET = 9; // from the end of a label to an arrow that enters it
 
@@ -26,21 +26,24 @@ export function listLabelPlaces(strokes: Stroke[], size: Size, rowHeight: number
   const side = Math.sign(end.y - start.y);
   const getRise = ({ end }: Stroke) => Math.abs(end.y - start.y);
   const reach = Math.min(...strokes.map(getRise));
-  const stride = Math.max(reach / MAX_LEVELS, MIN_STRIDE);
+  const slopes = strokes.map((stroke) => (stroke.end.x - start.x) / getRise(stroke));
+  const [steepest, flattest] = [Math.min(...slopes), Math.max(...slopes)];
+  const isFan = strokes.length > 1;
   const places: Place[] = [];
-  for (let depth = size.height / 2 + 5; depth < reach; depth += stride) {
-    const xs = strokes.map((each) => start.x + ((each.end.x - start.x) * depth) / getRise(each));
-    const low = Math.min(...xs);
-    const high = Math.max(...xs);
-    const middle = (low + high) / 2;
+  for (let depth = size.height / 2 + 5; depth < reach; depth += STRIDE + depth / 20) {
+    const y = start.y + side * depth;
+    const low = start.x + steepest * depth;
+    const high = start.x + flattest * depth;
     const offCenter = Math.abs(((depth / rowHeight) % 1) - 0.5) + Math.abs(depth / reach - 0.5);
-    const cost = strokes.length > 1 ? Math.abs(depth - FAN_DEPTH) / 8 : 20 * offCenter;
-    for (const x of [middle, low + size.width / 2 - INSET, high - size.width / 2 + INSET]) {
-      const place = { x, y: start.y + side * depth, cost: cost + (x === middle ? 0 : 25) };
-      if (strokes.every((stroke) => isAcross(stroke, place, size))) places.push(place);
-    }
+    const cost = isFan ? Math.abs(depth - FAN_DEPTH) / 8 : 20 * offCenter;
+    places.push(
+      { x: (low + high) / 2, y, cost },
+      { x: low + size.width / 2 - INSET, y, cost: cost + OFF_CENTER },
+      { x: high - size.width / 2 + INSET, y, cost: cost + OFF_CENTER },
+    );
+    if (high - low > 3 * size.width) break; // Its arrows are too far apart from here on.
   }
-  return places;
+  return places.filter((place) => !isFan || strokes.every((each) => isAcross(each, place, size)));
 }
 
 /** List the places next to a sender that any arrow toward one side is likely to pass through. */

@@ -16,7 +16,15 @@ import { findFinalCrash, getTipBox, traceArrow } from "./arrows.ts";
 import { BLEED, type Label, type Rows } from "./coordinates.ts";
 import type { TextBlock } from "./lines.ts";
 import { findActor, measureMark } from "./marks.ts";
-import { CROSSING, crosses, overlaps, Placer, type Place, type Stroke } from "./placement.ts";
+import {
+  CROSSING,
+  crosses,
+  getSides,
+  Placer,
+  Strips,
+  type Place,
+  type Stroke,
+} from "./placement.ts";
 import { isAcross, listFanPlaces, listLabelPlaces, listNotePlaces, NOTE_GAPS } from "./places.ts";
 import { listCulprits, RING_RADIUS } from "./violation.ts";
 
@@ -84,7 +92,7 @@ export class Sweep {
   length = 0;
   readonly #setting: Setting;
   readonly #placer: Placer;
-  readonly #events = new Set<Box>();
+  readonly #events = new Strips(getSides);
   /** By node, the least x of its next mark, which must not be under the note of another. */
   readonly #freeXs: number[];
   /** The fan of each message, and the latest label of each fan. */
@@ -128,9 +136,9 @@ export class Sweep {
       const inside = places.filter(({ x }) => x + label.text.width / 2 <= length);
       const best = this.#placer.find(label.text, inside, { own, replaces: label.box });
       if (!best) continue;
-      this.#placer.removeBox(label.box);
+      this.#placer.boxes.remove(label.box);
       label.box = best.box;
-      this.#placer.addBox(label.box);
+      this.#placer.boxes.add(label.box);
     }
   }
 
@@ -195,18 +203,18 @@ export class Sweep {
 
   #commit(draft: Draft) {
     for (const box of draft.boxes) {
-      this.#placer.addBox(box);
+      this.#placer.boxes.add(box);
       this.length = Math.max(this.length, getRight(box));
     }
     for (const box of draft.events) this.#events.add(box);
     if (draft.arrow) {
       const [message, stroke] = draft.arrow;
       this.arrows.set(message, stroke);
-      this.#placer.addStroke(stroke);
+      this.#placer.strokes.add(stroke);
     }
     for (const { label, replaces } of draft.labels) {
       if (replaces) {
-        this.#placer.removeBox(replaces.box);
+        this.#placer.boxes.remove(replaces.box);
         this.labels.delete(replaces);
       }
       this.labels.add(label);
@@ -220,8 +228,8 @@ export class Sweep {
     const { run, rows } = this.#setting;
     const stroke = traceArrow(run, rows, message, this.xs[message.sent], x);
     const tip = getTipBox(stroke);
-    const events = [...this.#findEvents(stroke.start.x - CLEAR, x + CLEAR), ...draft.events];
-    if (!this.#isFree(tip) || events.some((event) => passes(stroke, event))) return false;
+    const events = [...this.#events.find(stroke.start.x - CLEAR, x + CLEAR), ...draft.events];
+    if (!this.#placer.isFree(tip) || events.some((event) => passes(stroke, event))) return false;
     draft.tips.push(tip);
 
     const fan = this.#fans.get(message)!;
@@ -295,9 +303,9 @@ export class Sweep {
         cost: side * (-outward || 1),
       }));
     const reach = 2 * text.width;
-    const rivals = this.#findEvents(x - reach, x + reach).filter(
-      (event) => event.y === y && event.x !== x,
-    );
+    const rivals = this.#events
+      .find(x - reach, x + reach)
+      .filter((event) => event.y === y && event.x !== x);
     return listNotePlaces({ x, y }, text, outward, busy).filter((place) =>
       rivals.every(
         (rival) =>
@@ -309,16 +317,9 @@ export class Sweep {
   #getSlantedX({ sent, from, to }: Message) {
     return this.xs[sent] + SLANT.base + SLANT.perRow * Math.abs(to - from);
   }
-  #findEvents(left: number, right: number) {
-    return this.#placer.findBoxes(left, right).filter((box) => this.#events.has(box));
-  }
   /** Return whether an event covers nothing, and no arrow passes through it. */
   #isClear(event: Box) {
-    const strokes = this.#placer.findStrokes(event.x - event.width - CLEAR, event.x);
-    return this.#isFree(event) && !strokes.some((stroke) => passes(stroke, event));
-  }
-  #isFree(box: Box) {
-    const nearby = this.#placer.findBoxes(box.x - box.width / 2, getRight(box));
-    return !nearby.some((other) => overlaps(box, other));
+    const strokes = this.#placer.strokes.find(event.x - event.width - CLEAR, event.x);
+    return this.#placer.isFree(event) && !strokes.some((stroke) => passes(stroke, event));
   }
 }

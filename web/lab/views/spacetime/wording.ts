@@ -113,6 +113,7 @@ export function writeDiagram({ run, fields }: Context, violation?: Violation): W
         ["plain", clipValue(timer!)],
       ];
     for (const name of new Set(noted[node])) {
+      if (read(k, node, name) === read(k - 1, node, name)) continue;
       const before = joinChips(read(k - 1, node, name));
       const after = joinChips(read(k, node, name));
       if (after !== before) pairs.push(pair(name, formatChange(before, after)));
