@@ -29,11 +29,14 @@ def test_page_needs_no_extra(figure, tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     ("name", "options", "message"),
     [
-        ("vote.mp4", {}, "must be .gif, .png or .html, got 'vote.mp4'; try 'vote.gif'"),
-        ("vote", {}, "must be .gif, .png or .html"),
+        ("vote.mp4", {}, "must be .pdf, .png, .gif or .html, got 'vote.mp4'; try 'vote.pdf'"),
+        ("vote", {}, "must be .pdf, .png, .gif or .html"),
         ("vote.png", {"moment": 2}, "from -2 to 1, got 2"),
         ("vote.png", {"moment": "end"}, "got 'end'"),
-        ("vote.gif", {"moment": 0}, "only to a .png"),
+        ("vote.gif", {"moment": 0}, "only to a .pdf or a .png"),
+        ("vote.html", {"caption": False}, "only to a .pdf or a .png"),
+        ("vote.pdf", {"caption": "Mine."}, "must be True or False, got 'Mine.'"),
+        ("vote.pdf", {"moment": -3}, "from -2 to 1, got -3"),
         ("vote.png", {"theme": "black"}, "must be 'light' or 'dark', got 'black'"),
     ],
 )
@@ -41,7 +44,7 @@ def test_bad_argument_leaves_the_file_alone(figure, tmp_path, name, options, mes
     assert_refused(figure, tmp_path / name, ProtocolError, message, **options)
 
 
-@pytest.mark.parametrize("name", ["vote.gif", "vote.png"])
+@pytest.mark.parametrize("name", ["vote.gif", "vote.png", "vote.pdf"])
 @pytest.mark.parametrize("missing", ["playwright", "PIL"])
 def test_missing_extra_leaves_the_file_alone(figure, tmp_path, monkeypatch, name, missing):
     monkeypatch.setattr(recording, "find_spec", lambda module: None if module == missing else object())

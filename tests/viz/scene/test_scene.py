@@ -131,8 +131,8 @@ def test_restart_caption_names_the_lost_timers():
         ([], [None], "adds none to read"),
         ([], [[]], "adds [] to read"),
         ([None], [], "clears read"),
-        ([], None, "changes read from [] to None"),
-        (None, (), "changes read from None to ()"),
+        ([], None, "sets read to none"),
+        (None, (), "sets read to ()"),
         ({"a": 1, "b": 2}, {"b": 2, "a": 1}, "changes read"),
         (1, "1", "changes read from 1 to '1'"),
     ],
@@ -171,7 +171,9 @@ def test_shared_memory_captions():
     assert captions[7].startswith("Memory hears from thread 2: “set it to Grace”. It sets value to Grace and sends ")
     assert captions[-1].endswith("Now thread 1 and thread 2 have decided.")
     data = build_scene(simulate(System([Memory, LockThenAct, LockThenAct], **THREADS), seed=1))
-    assert data["nodes"][0]["fields"] == [(name, [{"word": "none"}]) for name in ("value", "holder", "waiting")]
+    assert data["nodes"][0]["fields"] == [
+        (name, [{"word": text}]) for name, text in (("value", "none"), ("holder", "none"), ("waiting", "[]"))
+    ]
     assert data["steps"][2]["set"]["0"]["fields"] == [("holder", ["thread 1"])], "only changed fields are included"
     assert data["values"] == [("Ada", 0), ("Grace", 1)] and data["nodes"][0]["status"] == "running"
 

@@ -8,8 +8,8 @@ const FIELD_NAME = /(?:(\p{IDC}+)\(|, )(\p{IDC}+)=/gu;
  * Return a function that leaves out the field names of each kind of record that it has seen before.
  * It keeps "Lease(holder=3, token=2)", and then returns "Lease(3, 2)".
  */
-export function createAbbreviator({ records = [] }: Pick<Scene, "records">) {
-  const fieldsByKind = new Map(records);
+export function createAbbreviator({ records = {} }: Pick<Scene, "records">) {
+  const fieldsByKind = new Map(Object.entries(records));
   const seen = new Set<string>();
   return (text: string) => {
     const awaited: { name: string; isKept: boolean }[] = []; // The next field is the last.

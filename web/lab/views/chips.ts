@@ -121,7 +121,11 @@ export function drawChips(
       const { padding } = isWord(chip) ? WORD_STYLE : BOX_STYLE;
       return g(
         attrs({
-          class: classes(isWord(chip) ? "word" : "chip", extraLines > 0 && "wrapped"),
+          class: classes(
+            isWord(chip) ? "word" : "chip",
+            extraLines > 0 && "wrapped",
+            chipText(chip) === "[]" && "brackets",
+          ),
           "data-slot": findSlot(run, chip),
           transform: translate(x + left, row * LINE_HEIGHT),
         }),
