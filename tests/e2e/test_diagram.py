@@ -7,7 +7,21 @@ import pytest
 from playwright.sync_api import expect
 
 from consensus_book.chapters.replication import RaftScript
-from consensus_lab import Crash, Drop, Message, Node, Propose, Script, System, Timeout, constant, never, simulate
+from consensus_book.widgets import ChapterFigure
+from consensus_lab import (
+    Crash,
+    Drop,
+    Message,
+    Node,
+    Partition,
+    Propose,
+    Script,
+    System,
+    Timeout,
+    constant,
+    never,
+    simulate,
+)
 from consensus_lab.protocols import MajorityVote, MultiPaxos, Put, Raft, RotatingCoordinator, TieBreakVote
 from consensus_lab.protocols.voting import Voted, VoteFor
 from consensus_lab.widgets import Figure, Moment, Stage
@@ -35,9 +49,9 @@ def test_diagram_labels_what_is_in_focus(show, axe, width):
         ("A -> B Estimate", "B ignores it.", ["B.round", "A -> B Estimate"]),
         ("end", "Nobody decides."),
     ]
-    figure = Figure(run, view="spacetime", fields=["round"], roles={"C": "idle"}, moments=moments, still=0)
+    figure = ChapterFigure(run, view="spacetime", fields=["round"], roles={"C": "idle"}, moments=moments, still=0)
     page = show(figure, width=width)
-    notes = page.locator(".cl-time .note")
+    notes = page.locator(".cl-time .focus-label")
     pill = "Estimatered" if width == 1280 else "Estimate"
     expect(notes).to_have_text([pill])
     assert notes.locator("[data-slot='0']").count() == 1
@@ -45,7 +59,7 @@ def test_diagram_labels_what_is_in_focus(show, axe, width):
     seek(page, 2)
     seek(page, 1)
     expect(notes).to_have_text([pill, "ignored"])
-    expect(page.locator(".annotation")).to_have_count(0)
+    expect(page.locator(".message-label")).to_have_count(0)
     expect(page.locator(".cl-time .field")).to_have_text(["round2", "round2", "idle", "round0"])
     expect(page.locator(".cl-time .named")).to_have_text(["round2"])
     assert page.locator(".focused .stop-bar").count() == 1
@@ -58,8 +72,8 @@ def test_majority_is_marked_once_it_forms_and_labeled_while_it_is_news(show):
         System(MultiPaxos, 3, crashes=1), delay=constant(1), faults=[(0, Crash(B)), (0.5, Propose(A, "red"))], until=8
     )
     moments = [("Promise", "A leads."), ("Accepted", "It is chosen."), ("Chosen", "C learns it.")]
-    page = show(Figure(run, view="spacetime", moments=moments))
-    members, label = page.locator(".majority .member:visible"), page.locator(".note .majority")
+    page = show(ChapterFigure(run, view="spacetime", moments=moments))
+    members, label = page.locator(".majority .member:visible"), page.locator(".focus-label .majority")
     seek(page, 0)
     expect(members).to_have_count(0)
     seek(page, 1)
@@ -74,7 +88,7 @@ def test_phases_are_equally_wide_and_the_axis_follows(show):
     system = System(RotatingCoordinator, 3, PROPOSALS)
     run = simulate(system, delay=constant(1), after=simulate(system, delay=constant(7), until=10))
     phases = [("A proposes", "A round = 3", "slow"), ("A round = 3", "end", "fast")]
-    page = show(Figure(run, view="spacetime", phases=phases, moments=[("end", "They decide.")]))
+    page = show(ChapterFigure(run, view="spacetime", phases=phases, moments=[("end", "They decide.")]))
     expect(page.locator(".phase")).to_have_text(["slow", "fast"])
     slow, fast = (band.bounding_box() for band in page.locator(".phase rect").all())
     assert slow["width"] == pytest.approx(fast["width"], abs=1)
@@ -128,7 +142,7 @@ def build_overtaking(verdict=(), scene=(), **options):
     ordered = never(lambda c: c[B].size and c[C].commits and not c[C].size, name="Data first")
     system = System(Copy, 3, {A: 7})
     script = Script(system).propose(A, 7).deliver(A, B, Data).deliver(A, C, Commit)
-    figure = Figure(script.run, view="spacetime", show=[ordered], **options)
+    figure = Figure(script.run, show=[ordered], **options)
     payload = copy.deepcopy(figure.payload)
     main = get_main_scene(payload["entries"][0])
     main.update(scene)
@@ -137,10 +151,11 @@ def build_overtaking(verdict=(), scene=(), **options):
 
 
 @pytest.mark.parametrize("width", [900, 390])
-def test_unnarrated_diagram_labels_every_arrow_where_it_stays(show, axe, width):
-    page = show(**build_overtaking(), width=width)
-    labels = page.locator(".annotation[data-m]")
-    expect(labels).to_have_text(["Data7", re.compile("^Data7"), "Commit"])
+@pytest.mark.parametrize("moments", [None, [(step, "Mine.") for step in range(4)]])
+def test_diagram_labels_every_arrow_where_it_stays(show, axe, width, moments):
+    page = show(**build_overtaking(moments=moments), width=width)
+    labels = page.locator(".message-label")
+    expect(labels).to_have_text(["Data size=7", "Commit"])
     read_places = "labels => labels.map(label => label.getAttribute('transform'))"
     places = labels.evaluate_all(read_places)
     assert axe(page, ".cl-fig") == []
@@ -157,21 +172,58 @@ def test_label_has_dots_on_its_own_arrow(show, width):
     page = show(**build_overtaking(), width=width)
     expect(page.locator(".anchor")).to_have_count(6)
     assert page.locator(".anchor").evaluate_all("""dots => dots.every(dot => {
-        const arrow = document.querySelector(`.arr[data-m="${dot.parentElement.dataset.m}"] .grab`);
-        return arrow.isPointInStroke(new DOMPoint().matrixTransform(arrow.getCTM().inverse().multiply(dot.getCTM())));
+        const own = dot.parentElement.textContent === "Commit" ? [2] : [0, 1];
+        return own.map(id => document.querySelector(`.message[data-m="${id}"] .grab`)).some(arrow =>
+            arrow.isPointInStroke(new DOMPoint().matrixTransform(arrow.getCTM().inverse().multiply(dot.getCTM()))));
     })""")
 
 
-def test_equally_long_steps_are_equally_wide(show):
+def test_only_a_simulation_has_times_and_they_are_one_tap_away(show):
     page = show(**build_overtaking())
-    expect(page.locator(".tick").first).to_have_text("0")
-    first, second, third = (float(tick.get_attribute("x")) for tick in page.locator(".tick").all()[:3])
-    assert second - first == pytest.approx(third - second, abs=0.5)
+    expect(page.locator(".lifeline").first).to_be_attached()
+    expect(page.locator(".tick, .axis, .cl-times")).to_have_count(0)
+    show(Figure(simulate(System(Copy, 3), delay=constant(2), faults=[(1, Propose(A, 7))])))
+    for count in 1, 0, 1:
+        page.get_by_role("button", name="Times").click()
+        expect(page.locator(".axis-name")).to_have_count(count)
+    tick, mark = (
+        page.locator(".tick").get_by_text("1", exact=True).bounding_box(),
+        page.locator(".mark").first.bounding_box(),
+    )
+    assert tick["x"] + tick["width"] / 2 == pytest.approx(mark["x"] + mark["width"] / 2, abs=1)
+
+
+def test_explicit_focus_keeps_the_cards_and_narrows_only_its_own_moment_of_a_diagram(show):
+    moments = [(1, "Sent.", ["Commit", "B: waits"]), (3, "Done.")]
+    expect(show(**build_overtaking(moments=moments)).locator(".cl-cards")).to_be_visible()
+    page = show(**build_overtaking(moments=moments, view="spacetime"))
+    for moment, texts in (0, ["Commit", "waits"]), (1, ["Data size=7", "Commit"]), (0, ["Commit", "waits"]):
+        seek(page, moment)
+        expect(page.locator(".message-label, .focus-label")).to_have_text(texts)
+
+
+def test_stage_explore_and_a_fork_of_a_chapter_s_diagram_have_labels(show):
+    run = simulate(System(Copy, 3, {A: 7}))
+    page = show(Stage(run, step=len(run)))
+    expect(page.locator(".cl-main .message-label")).to_have_count(2)
+    show(ChapterFigure(run, view="spacetime", moments=[(1, "Sent.", ["A"])]))
+    expect(page.locator(".message-label")).to_have_count(0)
+    page.get_by_role("button", name="Explore").click()
+    expect(page.locator(".cl-main .message-label")).to_have_count(2)
+    page.keyboard.press("Escape")
+    page.locator(".node-label").nth(B).click()
+    page.get_by_role("button", name="Crash").click()
+    expect(page.locator(".cl-fig .message-label")).to_have_count(2)
+
+
+def test_partition_is_bracketed(show):
+    run = simulate(System(Copy, 3), faults=[Partition(1, 9, [{A, B}, {C}]), (2, Propose(A, 7))])
+    expect(show(Figure(run)).locator(".phase")).to_have_text(["partition"])
 
 
 def test_message_in_flight_stops_just_short_of_its_receiver(show):
     page = show(**build_overtaking())
-    ring = page.locator(".arr:has(.open) .ring").bounding_box()
+    ring = page.locator(".message:has(.open) .ring").bounding_box()
     lifeline = page.locator(".lifeline").last.bounding_box()
     assert 0 < lifeline["y"] - (ring["y"] + ring["height"]) < 10
 
@@ -199,17 +251,16 @@ def test_violation_is_marked_at_its_step_and_node_unless_it_is_quiet(show):
 
 
 @pytest.mark.parametrize(
-    ("options", "changes", "column"),
+    ("options", "notes"),
     [
-        ({"verdict": {"reads": []}}, [], ["size0", "commits1"]),
-        ({"verdict": {"reads": [[C, "commits"]]}}, ["commits1"], ["commits1", "size0"]),
-        ({"fields": ["size"]}, ["size7"], ["size0"]),
+        ({"verdict": {"reads": []}}, ["size 7", "commits 1"]),
+        ({"verdict": {"reads": [[C, "commits"]]}}, ["commits 0", "size 7", "commits 1"]),
+        ({"fields": ["size"]}, ["size 0", "size 0", "size 0", "size 7"]),
     ],
 )
-def test_chosen_fields_are_written_where_they_change_and_at_the_end(show, options, changes, column):
+def test_fields_are_noted_where_they_change_and_at_the_start_if_they_matter(show, options, notes):
     page = show(**build_overtaking(**options))
-    expect(page.locator(".on-step", has_not_text="proposes")).to_have_text(changes)
-    expect(page.locator(f"[data-at='{C}'] .field")).to_have_text(column)
+    expect(page.locator(".step-note", has_not_text="proposes")).to_have_text(notes)
 
 
 @pytest.mark.parametrize("width", [900, 390])
@@ -221,16 +272,26 @@ def test_ids_are_drawn_with_long_names(show, width):
     assert find_defects(page.locator(".cl-time")) == []
 
 
-def test_long_run_is_labeled_wherever_its_window_is(show):
+@pytest.mark.parametrize("width", [1280, 390])
+def test_window_follows_the_step_and_can_be_panned(show, axe, width):
     run = simulate(System(RotatingCoordinator, 3, PROPOSALS), delay=constant(7), max_events=300)
-    moments = [(step, "It goes on.", None) for step in (1, 150, 300)]
-    page, frames = show(Figure(run, view="spacetime", moments=moments)), []
+    moments = [(step, "It goes on.") for step in (2, 150, 300)]
+    page, frames = show(Figure(run, view="spacetime", moments=moments), width=width), []
+    picture, first_note = page.locator(".cl-picture"), page.locator(".step-note[data-step='1']")
     for moment in 1, 2, 1:
         seek(page, moment)
-        assert find_defects(page.locator(".cl-time")) == []
-        assert page.locator(".annotation").count()
-        frames.append(page.locator(".annotation").all_text_contents())
-    assert frames[0] == frames[2] != frames[1]
+        assert all(defect.endswith(("is clipped", "is covered")) for defect in find_defects(page.locator(".cl-time")))
+        expect(page.locator(".beyond:visible").first).to_contain_text("earlier events")
+        frames.append(page.locator(".message-label").all_text_contents())
+    assert frames[0] and frames[0] == frames[2] != frames[1]
+    assert axe(page, ".cl-fig") == []
+    for moment in 2, 1:
+        picture.hover()
+        page.mouse.wheel(-100_000, 0)
+        expect(first_note).to_be_in_viewport()
+        seek(page, moment)
+        expect(first_note).to_have_count(0)
+        page.wait_for_function("document.querySelector('.cl-picture').scrollLeft > 0")
 
 
 def test_sliding_diagram_is_the_same_in_both_directions(show):
@@ -274,11 +335,11 @@ def test_observer_follows_the_narration_and_the_keyboard(show, axe, width):
 def test_runs_with_one_time_limit_share_an_axis(show):
     def read_ticks(delay):
         run = simulate(System(MajorityVote, 3, {0: "red"}), delay=constant(delay), until=12)
-        ticks = show(Figure(run, view="spacetime")).locator(".tick").all()
+        ticks = show(ChapterFigure(run, view="spacetime", moments=[("end", "It ends.")])).locator(".tick").all()
         return [(tick.text_content(), tick.get_attribute("x")) for tick in ticks]
 
     assert read_ticks(1) == read_ticks(4)
-    assert read_ticks(1)[-1][0] == "10"
+    assert read_ticks(1)[-1][0] == "12"
 
 
 def test_timeline_has_a_bar_for_each_candidacy(show):
@@ -292,7 +353,7 @@ def test_timeline_has_a_bar_for_each_candidacy(show):
 
 def test_leader_flag_is_shown_as_a_word(show):
     run = simulate(System(MultiPaxos, 3), faults=[(0, Propose(0, Put("x", 1)))], until=10)
-    page = show(Figure(run, view="spacetime", fields=["is_leader"], moments=[("end", "A leads.")]))
+    page = show(ChapterFigure(run, view="spacetime", fields=["is_leader"], moments=[("end", "A leads.")]))
     expect(page.locator(".field")).to_have_text(["leader"])
 
 
@@ -328,18 +389,18 @@ def test_crash_ends_a_leader_s_badge_and_is_not_giving_up(show):
     moments = [(len(script.run), "A leads."), ("end", "The leader and a candidate crash.")]
     run = script.crash(A).fire(B, "election").crash(B).run
     page = show(Figure(run, view="ballots", still=0, moments=moments))
-    expect(page.locator(".note .majority")).to_contain_text("A wins term 1")
+    expect(page.locator(".focus-label .majority")).to_contain_text("A wins term 1")
     seek(page, 1)
-    expect(page.locator(".note .majority")).to_have_count(0)
+    expect(page.locator(".focus-label .majority")).to_have_count(0)
     expect(page.locator(".ballot-name:visible", has_text="crashes")).to_have_count(2)
     expect(page.locator(".ballot .gave-up")).to_have_count(0)
 
 
 def test_second_decision_has_its_own_label_and_color(show):
     run = Script(System(DecidesEach, 2)).propose(A, "red").propose(A, "blue").run
-    page = show(Figure(run, view="spacetime", moments=[(1, "First."), (2, "Second.")]))
+    page = show(ChapterFigure(run, view="spacetime", moments=[(1, "First."), (2, "Second.")]))
     for step, label in (1, "decidesred"), (2, "decidesblue"), (1, "decidesred"):
         seek(page, step - 1)
-        expect(page.locator(".cl-time .note", has_text="decides")).to_have_text([label])
+        expect(page.locator(".cl-time .focus-label", has_text="decides")).to_have_text([label])
     marks = page.locator(".cl-time .mark [data-slot]")
     assert marks.evaluate_all("marks => marks.map((mark) => mark.dataset.slot)") == ["0", "1"]

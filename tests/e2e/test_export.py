@@ -34,8 +34,8 @@ def test_standalone_html_plays_offline(page, tmp_path):
 def test_standalone_figure_plays_offline(page, tmp_path):
     run = simulate(System(MajorityVote, 3, {0: "red"}))
     export_and_open(page, tmp_path / "run.html", Figure(run, view="spacetime", observer="B"))
-    page.get_by_role("button", name="A proposes red").click()
-    expect(page.get_by_label("Timeline")).to_have_value("1")
+    page.get_by_label("Timeline").fill("1")
+    expect(page.locator(".cl-narration > [aria-live]")).to_contain_text("A proposes red")
 
 
 def test_standalone_html_opts_out_of_dark_reader(page, tmp_path):
@@ -49,6 +49,7 @@ def test_standalone_html_lists_its_steps_without_javascript(new_page, tmp_path):
     page = new_page(java_script_enabled=False)
     page.goto(path.as_uri())
     assert "A'><i> proposes red" in page.locator("ol").inner_text()
+    assert "Trust HTML" in page.locator("main").inner_text()
     assert page.locator("i").count() == 0 and "cell" not in page.locator("main").inner_text()
 
 

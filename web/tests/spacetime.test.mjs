@@ -1,70 +1,121 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { wrapPair } from "../lab/views/spacetime/lines.ts";
-import { findEdgePoints, placeNotes } from "../lab/views/spacetime/placement.ts";
+import { createAbbreviator } from "../lab/scene/records.ts";
+import { indexScene } from "../lab/scene/run.ts";
+import { layOutDiagram } from "../lab/views/spacetime/layout.ts";
+import { wrapPairs } from "../lab/views/spacetime/lines.ts";
+import { crosses } from "../lab/views/spacetime/placement.ts";
 
-/** Every character is 10 pixels wide. */
+/** Every character is 7 pixels wide. */
 const ruler = {
-  width: (text) => 10 * text.length,
-  truncate: (text, width) =>
-    10 * text.length <= width ? text : `${text.slice(0, width / 10 - 1)}…`,
+  width: (text) => 7 * text.length,
+  within: (most) => (text) => 7 * text.length <= most,
 };
+const read = (lines) => lines.map((line) => line.map(([_style, text]) => text).join(" "));
 
-test("a value wraps between its items, and ends in an ellipsis if it is too long", () => {
-  const wrap = (value, width, maxLines) =>
-    wrapPair(ruler, ["muted", "acks"], ["strong", value], width, maxLines).map((line) =>
-      line.map(([_style, text]) => text).join(" "),
-    );
-  assert.deepEqual(wrap("{0: 2, 1: 0}", 200, 3), ["acks {0: 2, 1: 0}"]);
-  assert.deepEqual(wrap("{0: 2, 1: 0}", 100, 3), ["acks", "{0: 2,", "1: 0}"]);
-  assert.deepEqual(wrap("{0: 2, 1: 0}", 100, 2), ["acks", "{0: 2, 1:…"]);
-  assert.deepEqual(wrap("{0: 2, 1: 0}", 104, 1), ["acks {0: 2…"]);
-  assert.deepEqual(wrap("[unbreakable, 1]", 100, 3), ["acks", "[unbreaka…"]);
-});
-
-test("a long name wraps at an underscore, unless that would cut its value", () => {
+test("a value wraps in any script, and gets wider instead of being cut", () => {
   const wrap = (value, maxLines) =>
-    wrapPair(ruler, ["muted", "last_seen_term"], ["strong", value], 100, maxLines).map((line) =>
-      line.map(([_style, text]) => text).join(" "),
+    read(
+      wrapPairs(
+        ruler,
+        [
+          [
+            ["muted", "log"],
+            ["strong", value],
+          ],
+        ],
+        140,
+        maxLines,
+      ),
     );
-  assert.deepEqual(wrap("0", 2), ["last_seen_", "term 0"]);
-  assert.deepEqual(wrap("12345678", 3), ["last_seen_", "term", "12345678"]);
-  assert.deepEqual(wrap("12345678", 2), ["last_seen…", "12345678"]);
+  assert.deepEqual(wrap("[alpha, beta, gamma, delta]", 3), [
+    "log",
+    "[alpha, beta, gamma,",
+    "delta]",
+  ]);
+  assert.deepEqual(wrap("日".repeat(25), 3), ["log", "日".repeat(20), "日".repeat(5)]);
+  assert.deepEqual(wrap("日".repeat(90), 1), [`log ${"日".repeat(90)}`]);
 });
 
-const createNote = (x) => ({
-  forms: [
-    { width: 100, height: 10, maxCrossings: 2 },
-    { width: 20, height: 10, maxCrossings: 2 },
-  ],
-  listPlaces: () => [{ x, y: 0, cost: 0 }],
+test("a record names its fields once, and a string is left alone", () => {
+  const abbreviate = createAbbreviator({ records: { Put: ["key", "to"], Id: ["to"] } });
+  const texts = ["Put(key=a, to=1)", "Put(key=Id(to=b=2), to=Id(to=3))", "f(key=1, to=2)"];
+  assert.deepEqual(texts.map(abbreviate), [texts[0], "Put(Id(to=b=2), Id(3))", texts[2]]);
 });
-function listWidths(notes, { obstacles = [], strokes = [] } = {}) {
-  const placed = placeNotes([notes], { left: 0, right: 500, obstacles, strokes });
-  return notes.map((note) => placed.get(note)?.box.width);
+
+/** Return a run in which nodes send, receive and lose messages at random. */
+function createRun(seed) {
+  const pick = (count) => (seed = (seed * 48271) % 2147483647) % count;
+  const names = [..."ABCDE".slice(pick(4))];
+  const getState = (value) => ({ state: "undecided", value: null, fields: [["x", [value]]] });
+  const [messages, steps] = [[], []];
+  for (let k = 1, count = 1 + pick(60); k <= count; k++) {
+    const pending = messages.filter((row) => row[5] === null);
+    const row = pending[pick(pending.length + 1)];
+    const kind = row ? ["drop", "deliver", "deliver", "deliver"][pick(4)] : "propose";
+    const node = row?.[1] ?? pick(names.length);
+    row?.splice(5, 2, k, kind);
+    steps.push({ t: k, kind, node, msg: row && messages.indexOf(row) });
+    if (kind === "drop") continue;
+    steps.at(-1).set = { [node]: getState(`${k} `.repeat(1 + pick(3) ** 3)) };
+    for (let fans = pick(3); fans > 0; fans--) {
+      const label = "M".repeat(1 + pick(20));
+      for (const to of names.keys())
+        if (to !== node && pick(3)) messages.push([node, to, label, null, k, null, null]);
+    }
+  }
+  const nodes = names.map(() => getState("start"));
+  const shown = names.map(() => ["x"]);
+  return indexScene({
+    names,
+    nodes,
+    shown,
+    steps,
+    messages,
+    values: [],
+    properties: [],
+    seed: null,
+  });
 }
 
-test("a note grows only into the room that the others leave", () => {
-  assert.deepEqual(listWidths([100, 130, 135, 300].map(createNote)), [20, 20, undefined, 100]);
-});
-
-test("a note covers no obstacle, and few lines", () => {
-  const obstacles = [{ x: 140, y: 0, width: 4, height: 4 }];
-  assert.deepEqual(listWidths([createNote(100)], { obstacles }), [20]);
-  const strokes = [70, 120, 130].map((x) => ({ start: { x, y: -50 }, end: { x, y: 50 } }));
-  assert.deepEqual(listWidths([createNote(100)], { strokes }), [20]);
-  assert.deepEqual(listWidths([createNote(100)], { strokes: strokes.slice(1) }), [100]);
-});
-
-test("a note takes a shorter form where a longer one would mislead", () => {
-  const getCost = ({ width }) => (width > 50 ? Infinity : 0);
-  assert.deepEqual(listWidths([{ ...createNote(100), getCost }]), [20]);
-});
-
-test("a note's dots are where its arrow crosses its edge", () => {
-  const stroke = { start: { x: 10, y: -64 }, end: { x: 10, y: 64 } };
-  assert.deepEqual(findEdgePoints(stroke, { x: 0, y: 0, width: 100, height: 20 }, 9), [
-    { x: 10, y: -10 },
-    { x: 10, y: 10 },
-  ]);
+test("every arrow and change has a text of its own, and no arrow passes through an event", () => {
+  for (let seed = 1; seed <= 60; seed++) {
+    const run = createRun(seed * 7919);
+    const size = seed % 2 ? { width: 360, maxHeight: 200 } : { width: 1200, maxHeight: 500 };
+    const { labels, arrows, xs, toY, length } = layOutDiagram({
+      run,
+      ruler,
+      view: "spacetime",
+      ...size,
+    });
+    const events = run.steps.flatMap(({ kind, node }, i) =>
+      kind === "drop" ? [] : { step: i + 1, node },
+    );
+    for (const message of run.messages) {
+      const stroke = arrows.get(message);
+      const own = labels.filter(({ messages }) => messages.includes(message));
+      assert.ok(own.length === 1 && crosses(stroke, own[0].box), `seed ${seed}`);
+      for (const { step, node } of events.filter(
+        ({ node }) => (node - message.from) * (node - message.to) < 0,
+      ))
+        assert.ok(
+          !crosses(stroke, { x: xs[step], y: toY(node), width: 12, height: 12 }),
+          `seed ${seed}`,
+        );
+    }
+    const notes = labels.filter(({ step, messages }) => step && !messages.length);
+    assert.deepEqual(
+      notes.map(({ step, node }) => ({ step, node })),
+      events,
+    );
+    for (const [i, { box: a }] of labels.entries()) {
+      assert.ok(a.x + a.width / 2 <= length, `seed ${seed}`);
+      for (const { box: b } of labels.slice(0, i))
+        assert.ok(
+          2 * Math.abs(a.x - b.x) >= a.width + b.width ||
+            2 * Math.abs(a.y - b.y) >= a.height + b.height,
+          `seed ${seed}`,
+        );
+    }
+  }
 });

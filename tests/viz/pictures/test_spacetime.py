@@ -99,6 +99,10 @@ VOTE = System(MajorityVote, 3, {A: "red", B: "blue"})
 AVOIDS_BLUE = never(lambda c: c[C].vote == "blue", name="C avoids blue")
 
 
+def test_lost_and_undelivered_messages_are_labeled():
+    assert [text.get_text() for text in plot(build_eventful_run()).texts].count("Tell") == 3
+
+
 def find_label(ax, text):
     [step] = [label.xy[0] for label in ax.texts if label.get_text() == text]
     return step

@@ -3,6 +3,7 @@
 import pytest
 
 from consensus_lab import Node, System, simulate
+from consensus_lab.protocols import MajorityVote
 from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.viz.scene.card_fields import select_card_fields
 from consensus_lab.viz.scene.view_model import RunViewModel
@@ -48,3 +49,34 @@ def test_fields_that_a_violated_property_reads_displace_others():
 def test_choice_of_a_class_is_final():
     assert select(Choosy, reads=[(0, "e")]) == ([["b"]] * 2, [None] * 2)
     assert "telling" not in build_scene(simulate(System(Choosy, 2)))
+
+
+class Chatty(Node):
+    decides = False
+
+    def start(self):
+        self.set_timer("again", after=1)
+
+    def timeout(self, name):
+        self.start()
+
+    def receive(self, sender, message):
+        pass
+
+
+class ChattyCard(Chatty):
+    card_fields = ()
+
+
+@pytest.mark.parametrize(
+    ("system", "events", "is_diagram"),
+    [
+        (System(Chatty, 3), 100, True),
+        (System(Chatty, 3), 101, False),
+        (System([Chatty, ChattyCard]), 5, False),
+        (System(Chatty, 3, links=[{0, 1}]), 5, False),
+        (System(MajorityVote, 3), 5, False),
+    ],
+)
+def test_small_run_of_a_user_s_protocol_prefers_a_diagram(system, events, is_diagram):
+    assert build_scene(simulate(system, max_events=events)).get("prefersDiagram", False) == is_diagram

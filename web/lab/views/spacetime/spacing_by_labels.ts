@@ -9,7 +9,7 @@ import type { Violation } from "../../scene/types.ts";
 import { round } from "../../shared/values.ts";
 import { mix } from "../curves.ts";
 import type { Context } from "../view.ts";
-import type { Rows, Spacing } from "./coordinates.ts";
+import type { Label, Rows, Spacing } from "./coordinates.ts";
 import { measureLines, wrapPairs, type Line } from "./lines.ts";
 import { findPhases, measurePhase } from "./phases.ts";
 import { Sweep, type Texts } from "./sweep.ts";
@@ -105,5 +105,8 @@ export function spaceByLabels(
     const k = Math.min(bisect(times, u), run.stepCount);
     return round(mix(xs[k], xs[k + 1], (u - times[k]) / (times[k + 1] - times[k])));
   }
-  return { ...chosen.rows, length, toX, arrows: sweep.arrows, labels: [...sweep.labels] };
+  // This is the order in which a screen reader or a PDF has them.
+  const getRank = ({ messages }: Label) => messages[0]?.id ?? -1;
+  const labels = [...sweep.labels].sort((a, b) => a.step - b.step || getRank(a) - getRank(b));
+  return { ...chosen.rows, length, toX, arrows: sweep.arrows, labels };
 }

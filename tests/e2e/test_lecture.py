@@ -1,0 +1,123 @@
+"""Tests for slides, and for projecting and printing a saved page."""
+
+from concurrent.futures import ThreadPoolExecutor
+from io import BytesIO
+
+import pytest
+from PIL import Image
+from playwright.sync_api import expect
+from pypdf import PdfReader
+
+from consensus_lab import System, simulate
+from consensus_lab.protocols import MajorityVote, Paxos, Put, Raft
+from consensus_lab.widgets import Figure, Stage
+from tests.browser import slow
+from tests.captions.protocols import two_phase_commit
+
+VOTE = simulate(System(MajorityVote, 3, {0: "red"}))
+MOMENTS = [(0, "Before."), (1, "During."), ("end", "After.")]
+
+
+def save(figure, path, **options):
+    with ThreadPoolExecutor() as pool:  # This thread's event loop belongs to the tests' own browser.
+        pool.submit(figure.save, path, **options).result()
+    return path
+
+
+def read_text(page):
+    return " ".join(page.extract_text().split())
+
+
+def list_font_sizes(page):
+    """Return the size of each text on a slide, in pixels."""
+    sizes = []
+
+    def visit(text, page_matrix, text_matrix, _font, size):
+        if text.strip():
+            sizes.append(abs(size * text_matrix[3] * page_matrix[3]) * 1280 / float(page.mediabox.width))
+
+    page.extract_text(visitor_text=visit)
+    return sizes
+
+
+def test_pdf_has_a_slide_with_real_text_for_each_moment(chromium, tmp_path):
+    figure = two_phase_commit.figure()
+    pages = PdfReader(save(figure, tmp_path / "run.pdf")).pages
+    assert len(pages) == len(figure.steps)
+    assert {page.mediabox.width / page.mediabox.height for page in pages} == {16 / 9}
+    assert "Prepare" in read_text(pages[0]) and "Outcome" not in read_text(pages[0])
+    assert "Outcome commit" in read_text(pages[-1]) and "Inventory receives" in read_text(pages[-1])
+    assert "Explore" not in read_text(pages[-1])
+    (page,) = PdfReader(save(figure, tmp_path / "last.pdf", moment=-1, caption=False)).pages
+    assert "Outcome commit" in read_text(page) and "Inventory receives" not in read_text(page)
+
+
+@pytest.mark.parametrize("view", ["spacetime", "logs", *map(slow, ["cards", "ring", "cluster", "ballots"])])
+def test_smallest_text_on_a_slide_is_16_pixels(chromium, tmp_path, view):
+    raft = simulate(System(Raft, 3, {0: Put("x", 1)}, timeouts=None), seed=1, max_events=40)
+    run = simulate(System(Paxos, 3, {0: "red"})) if view in ("cards", "ballots") else raft
+    pages = PdfReader(save(Figure(run, view=view, moments=MOMENTS), tmp_path / "run.pdf", theme="dark")).pages
+    assert [caption in read_text(page) for page, (_, caption) in zip(pages, MOMENTS, strict=True)] == [True] * 3
+    assert round(min(list_font_sizes(pages[-1])), 1) >= 16
+
+
+def test_png_can_leave_out_the_caption_and_grows_to_show_a_whole_diagram(chromium, tmp_path):
+    figure = Figure(simulate(System(Paxos, 5, {0: "red", 1: "blue"})), view="spacetime", moments=MOMENTS)
+    whole, bare = (Image.open(save(figure, tmp_path / f"{each}.png", caption=each)) for each in (True, False))
+    assert bare.tobytes() != whole.tobytes() and 1_488 < whole.width <= 2 * 1_488
+
+
+@pytest.fixture
+def open_saved(new_page, tmp_path):
+    def open_saved(widget):
+        widget.to_html(tmp_path / "run.html")
+        page = new_page(reduced_motion="reduce")
+        page.set_viewport_size({"width": 1920, "height": 1080})
+        page.goto((tmp_path / "run.html").as_uri())
+        page.locator(".cl-picture > svg").first.wait_for()
+        return page
+
+    return open_saved
+
+
+@pytest.mark.parametrize("view", ["spacetime", "ring"])
+def test_saved_figure_fills_the_window_and_obeys_a_clicker(open_saved, view):
+    page = open_saved(Figure(VOTE, view=view, moments=MOMENTS))
+    for key, moment in ("PageDown", 0), ("ArrowRight", 1), ("PageDown", 2), ("PageDown", 2), ("PageUp", 1):
+        page.keyboard.press(key)
+        expect(page.get_by_label("Timeline")).to_have_value(str(moment))
+    box = page.locator(".cl-fig").bounding_box()
+    assert box["width"] > 1_900 and 1_060 < box["y"] + box["height"] <= 1_080
+    assert page.locator(".cl-transport").bounding_box()["height"] > 90
+    node = page.locator("[data-at='1'], [data-node='1']").first
+    node.click()
+    expect(page.locator(".cl-inspector")).to_be_in_viewport(ratio=1)
+    expect(page.locator(".cl-inspector [data-act]")).to_have_count(0)
+
+
+def test_saved_stage_obeys_a_clicker_and_offers_no_moves(open_saved):
+    page = open_saved(Stage(VOTE))
+    for _ in range(2):
+        page.keyboard.press("PageDown")
+    expect(page.locator(".cl-count b")).to_have_text("2")
+    expect(page.get_by_role("tab", name="What if")).to_have_count(0)
+
+
+def test_frame_takes_keys_only_when_it_has_the_focus(open_saved, tmp_path):
+    page = open_saved(Figure(VOTE, "Vote", moments=MOMENTS))
+    (tmp_path / "course.html").write_text('<iframe src="run.html" width="900" height="640"></iframe>')
+    page.goto((tmp_path / "course.html").as_uri())
+    frame = page.frame_locator("iframe")
+    expect(frame.get_by_label("Timeline")).to_have_value("2")
+    page.keyboard.press("PageUp")
+    frame.locator("h1").click()
+    page.keyboard.press("PageUp")
+    expect(frame.get_by_label("Timeline")).to_have_value("1")
+
+
+def test_saved_page_prints_its_picture_its_captions_and_its_title_once(open_saved):
+    page = open_saved(Figure(VOTE, "Lunch", view="spacetime", moments=MOMENTS))
+    (paper,) = PdfReader(BytesIO(page.pdf())).pages
+    text = read_text(paper)
+    assert [text.count(words) for words in ("Lunch", "Before.", "During.", "After.", "Replay")] == [1, 1, 1, 1, 0]
+    assert "VoteFor" in text
