@@ -56,7 +56,7 @@ def test_compared_rings_are_alike_and_the_observer_is_not_clipped(open_figure):
 def test_summary_labels_every_message_and_the_choice(open_figure):
     figure = open_figure("reference/paxos_summary", "All of Paxos")
     labels = ["Prepare", "Promise", "Accept", "Accepted", "Decided", "blue is chosen: 2 of 3 in 1C"]
-    expect(figure.locator(".note .pill-name")).to_have_text(labels)
+    expect(figure.locator(".focus-label .pill-name")).to_have_text(labels)
 
 
 def test_heartbeat_has_the_previous_term_where_it_is_checked(open_figure):

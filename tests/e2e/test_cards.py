@@ -7,6 +7,7 @@ from consensus_lab import Message, Node, Partition, Propose, Run, Script, System
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.paxos import Accept
 from consensus_lab.widgets import Figure
+from tests.captions.protocols import idempotency, sequencer
 from tests.e2e.figures import MEASURE_OVERLAP, seek
 
 A, B, C = range(3)
@@ -142,7 +143,7 @@ def test_crash_erases_the_fields_that_are_not_on_disk(show):
         durable = ("winner",)
 
     run = Script(System(Saving, 3, {B: "blue"}, crashes=1)).propose(B, "blue").deliver(B, C, Bid).crash(C).run
-    page = show(Figure(run, moments=[("end", "C crashes.")]))
+    page = show(Figure(run, view="cards", moments=[("end", "C crashes.")]))
     assert read(page, ".node[data-state=crashed]") == ["C id 2 crashed highest erased winner blue"]
     assert page.locator(".node[data-state=crashed] .field:has(.disk)").get_attribute("data-field") == "winner"
 
@@ -166,3 +167,28 @@ def test_spoken_name_of_a_server_includes_its_term_once(show, view, width):
     page = show(Figure(simulate(System(Raft, 3, {A: "x"}), seed=0, until=13), view=view), width=width)
     name = page.locator("[data-node='0']").get_attribute("aria-label")
     assert name.startswith("A: leader. term 1") and name.count("term 1") == 1
+
+
+FIND_STRAY_PILLS = """() => [...document.querySelectorAll(".msg:not(.bare)")].filter(message => {
+    const box = message.querySelector(".pill-frame").getBoundingClientRect();
+    const messages = [...document.querySelectorAll(".msg")], routes = [...document.querySelectorAll(".route")];
+    const isOn = route => [...route.querySelectorAll(".behind, .ahead")].some(line =>
+        line.getAttribute("d") && Array.from({ length: 20 }, (_, i) =>
+            line.getPointAtLength(line.getTotalLength() * i / 19).matrixTransform(line.getScreenCTM()),
+        ).some(({ x, y }) => box.left + 4 < x && x < box.right - 4 && box.top + 4 < y && y < box.bottom - 4));
+    const own = routes[messages.indexOf(message)];
+    const isWaiting = !!own.querySelector(".ahead").getAttribute("d");
+    const others = routes.filter(route => route !== own && isOn(route));
+    const hasEnded = route => !route.querySelector(".ahead").getAttribute("d") && route.matches(".focus");
+    const endOf = route => route.querySelector(".end").getAttribute("transform");
+    return isOn(own) ? isWaiting && others.some(route => hasEnded(route) && endOf(route) === endOf(own)) : others.length;
+}).map(message => message.ariaLabel)"""
+
+
+@pytest.mark.parametrize("width", [900, 390])
+@pytest.mark.parametrize("protocol", [idempotency, sequencer])
+def test_pill_is_on_its_own_arrow_or_on_none(show, protocol, width):
+    figure = protocol.figure()
+    page = show(figure, payload=figure.payload | {"view": "cards"}, width=width, reduced_motion="reduce")
+    expect(page.locator(".msg:not(.bare)").first).to_be_attached()
+    assert page.evaluate(FIND_STRAY_PILLS) == []

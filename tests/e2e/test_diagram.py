@@ -218,7 +218,7 @@ def test_stage_explore_and_a_fork_of_a_chapter_s_diagram_have_labels(show):
 
 def test_partition_is_bracketed(show):
     run = simulate(System(Copy, 3), faults=[Partition(1, 9, [{A, B}, {C}]), (2, Propose(A, 7))])
-    expect(show(Figure(run)).locator(".phase")).to_have_text(["partition"])
+    expect(show(Figure(run)).locator(".phase")).to_have_text(["C cut off"])
 
 
 def test_message_in_flight_stops_just_short_of_its_receiver(show):
@@ -352,9 +352,12 @@ def test_timeline_has_a_bar_for_each_candidacy(show):
 
 
 def test_leader_flag_is_shown_as_a_word(show):
-    run = simulate(System(MultiPaxos, 3), faults=[(0, Propose(0, Put("x", 1)))], until=10)
+    run = simulate(System(MultiPaxos, 3, crashes=1), faults=[(0, Propose(0, Put("x", 1)))], until=10)
     page = show(ChapterFigure(run, view="spacetime", fields=["is_leader"], moments=[("end", "A leads.")]))
     expect(page.locator(".field")).to_have_text(["leader"])
+    show(ChapterFigure(run.then(Crash(0)), view="spacetime", fields=["is_leader"], moments=[("end", "A is down.")]))
+    expect(page.locator(".lifeline.crashed")).to_be_attached()
+    expect(page.locator(".field")).to_have_count(0)
 
 
 @pytest.mark.parametrize("view", ["logs", "cards", "cluster"])

@@ -126,7 +126,7 @@ def test_timeline_has_a_bar_for_each_ballot(open_experiments):
     experiment.get_by_role("slider", name="Proposers").press("Home")
     expect(experiment.locator(".ballot")).to_have_count(3)  # 1A is outbid, 1B wins, and 2A comes too late.
     expect(experiment.locator(".ballot .gave-up")).to_have_count(1)
-    expect(experiment.locator(".note")).to_have_text("blue is chosen: 3 of 5 in 1B")
+    expect(experiment.locator(".focus-label")).to_have_text("blue is chosen: 3 of 5 in 1B")
 
 
 @pytest.mark.slow

@@ -101,8 +101,8 @@ def test_forks_of_a_figure_that_shows_outcomes_show_them_too(show):
 
 def test_arrows_pass_behind_labels(show):
     page = show(build_figures()["two diagrams"])
-    expect(page.locator(".focused ~ .note").first).to_be_attached()
-    expect(page.locator(".note ~ .focused")).to_have_count(0)
+    expect(page.locator("g:has(> .focused) ~ g > .message-label").first).to_be_attached()
+    expect(page.locator("g:has(> .message-label) ~ g > .focused")).to_have_count(0)
 
 
 @pytest.mark.parametrize(("name", "view"), [("ring", "cl-ring"), ("spacetime", "cl-time"), ("logs", "cl-logs")])
@@ -216,17 +216,18 @@ def test_move_that_was_made_in_explore_plays_on_in_the_figure(show):
     expect(caption(page)).not_to_contain_text("E crashes")
 
 
-def test_timeline_labels_only_the_live_leader(show):
+def test_fork_of_a_timeline_notes_the_leader_s_crash(show):
     payload = read_figures("05_replication")["Prepare once"].payload
-    page = show(build_figures()["spacetime"], payload=payload, reduced_motion="reduce")
+    page = show(
+        build_figures()["spacetime"], payload=payload | {"fields": [["is_leader"]] * 3}, reduced_motion="reduce"
+    )
     page.locator(".cl-track input").fill("1")
     label = page.locator(".cl-picture .field", has_text="leader")
-    first = label.bounding_box()
+    expect(label).to_have_count(1)
     crash(page, 0)
     expect(caption(page)).to_contain_text("A crashes")
     expect(label).to_have_count(0)
-    page.keyboard.press("End")
-    assert label.bounding_box()["y"] > first["y"]
+    expect(page.locator(".step-note", has_text="crashes")).to_be_attached()
 
 
 def test_fork_keeps_the_partition_and_the_chips(show):

@@ -206,7 +206,7 @@ def test_long_diagram_draws_only_a_window(stage):
     page = stage(payload(entry("long", [gossip_scene(5, 14, 1000)])), tab="Diagram")
     for k in 0, 500, 1000, 3:
         go_to(page, k)
-        assert 0 < page.locator(".mark").count() < 130 and page.locator(".arr").count() < 200
+        assert 0 < page.locator(".mark").count() < 130 and page.locator(".message").count() < 200
 
 
 def test_chips_and_events_jump_to_step(stage):
@@ -226,7 +226,7 @@ def test_hovering_an_event_or_an_arrow_highlights_its_message(stage):
     open_tab(page, "Diagram")
     expect(page.locator(".hovered")).to_have_count(0)
     page.locator(".msg[data-m='1']").dispatch_event("pointerover")
-    expect(page.locator(".arr.hovered")).to_have_attribute("data-m", "1")
+    expect(page.locator(".message.hovered")).to_have_attribute("data-m", "1")
 
 
 @pytest.mark.parametrize("width", [390, 892])

@@ -9,8 +9,8 @@ const NARROW_WIDTH = 560; // as in pane.css; two runs are stacked below this
 const BESIDE_WIDTH = { oneRun: 820, twoRuns: 930 };
 /** The least room in which they are listed below. */
 const BELOW: Room = { width: 620, windowHeight: 700 };
-/** A diagram has the whole width, so its steps are listed only in a window that is this tall. */
-const BELOW_DIAGRAM_HEIGHT = 900;
+/** Only this much height has room for a diagram above its list of steps, or above another diagram. */
+const TALL_WINDOW = 1000;
 const LIST_HEIGHT = 267; // below the pictures, as in figure.css
 const MIN_PROJECTED_HEIGHT = 220; // of the pictures
 const MAX_HEIGHT = {
@@ -47,9 +47,13 @@ export function placeList(payload: FigurePayload, room: Room): ListPlace {
   if (room.width >= besideWidth && !isDiagram) return "beside";
   if (outcome) return null; // An experiment is too tall to have the list below.
   const height = room.fullHeight ?? room.windowHeight;
-  const isTall = height >= (isDiagram ? BELOW_DIAGRAM_HEIGHT : BELOW.windowHeight);
+  const isTall = height >= (isDiagram ? TALL_WINDOW : BELOW.windowHeight);
   return room.width >= BELOW.width && isTall ? "below" : null;
 }
+
+/** Return whether two diagrams each get the whole width. Any two pictures do in a narrow figure. */
+export const stacksDiagrams = (payload: FigurePayload, room: Room) =>
+  isSpacedByLabels(payload) && (room.fullHeight ?? room.windowHeight) >= TALL_WINDOW;
 
 /** Return the height of a projected figure, which leaves the rest of an upright window empty. */
 export const getFullHeight = ({ fullHeight = 0 }: Room) =>
@@ -64,7 +68,7 @@ export function getPaneHeight(
 ) {
   const isNarrow = room.width + 2 < NARROW_WIDTH; // The border is a pixel wide.
   const isDiagram = isSpacedByLabels(payload);
-  const rows = isNarrow || isDiagram ? payload.entries.length : 1; // These panes are stacked.
+  const rows = isNarrow || stacksDiagrams(payload, room) ? payload.entries.length : 1;
   if (room.fullHeight && !isNarrow) {
     const fullHeight = room.fullHeight - (listPlace === "below" ? LIST_HEIGHT : 0);
     const others = footer.caption + footer.controls + footer.about + BORDERS;

@@ -18,9 +18,10 @@ import { attrs, g, svg, translate } from "../svg.ts";
 import { NARROW_WIDTH } from "../view.ts";
 import { drawArrow, drawWaysAhead, findEnding } from "./arrows.ts";
 import { findCurrentWin } from "./ballots.ts";
-import type { Viewport } from "./coordinates.ts";
-import { isShown } from "./labels.ts";
-import { Placer } from "./placement.ts";
+import type { Label, Viewport } from "./coordinates.ts";
+import { drawLabel } from "./labels.ts";
+import { isWithin, Placer } from "./placement.ts";
+import { listLabelPlaces } from "./places.ts";
 import { identifyBroadcast, listEvents } from "./wording.ts";
 
 const EVENT_OFFSET = 23; // from a lifeline to the middle of a label
@@ -58,20 +59,26 @@ export function drawFocusedArrows(viewport: Viewport) {
   return [drawWaysAhead(ahead), ...elements];
 }
 
-/** Draw the labels of the focus, clear of the diagram's own. */
-export function drawFocusLabels(viewport: Viewport) {
-  const { run, layout, k, focus, left, right } = viewport;
+/**
+ * Draw the labels of the focus, clear of the diagram's own that are `shown`. If the window has left
+ * behind the label of the message that has just arrived, this repeats it.
+ */
+export function drawFocusLabels(viewport: Viewport, shown: Label[]) {
+  const { run, layout, k, left, right } = viewport;
   const labels = listLabels(viewport);
-  if (!labels.length) return [];
+  const arrival = run.messages[run.steps[k - 1]?.msg ?? -1];
+  const missed = layout.labels.find(({ messages }) => messages.includes(arrival));
+  const isMissed = missed && missed.box.x < left && viewport.focus.messages.includes(arrival.id);
+  if (!labels.length && !isMissed) return [];
   const lifelines = run.names.map((_, node) => layout.toY(node));
   const placer = new Placer(lifelines, { left: -Infinity, top: 0, bottom: layout.height });
-  for (const label of layout.labels) if (isShown(label, k, focus)) placer.boxes.add(label.box);
+  for (const { box } of shown) placer.boxes.add(box);
   for (const message of listFocused(viewport)) {
     const stroke = layout.arrows.get(message)!;
     placer.strokes.add(stroke);
     placer.boxes.add(square(stroke.end, 2));
   }
-  return labels.flatMap(({ el, width, height, places, message }) => {
+  const elements = labels.flatMap(({ el, width, height, places, message }) => {
     const inView = places.map(({ x, y }, rank) => {
       return { x: clamp(x, left + width / 2, right - width / 2), y, cost: rank };
     });
@@ -86,6 +93,12 @@ export function drawFocusLabels(viewport: Viewport) {
     if (message && message.sent > k) return [];
     return g(attrs({ class: "focus-label", transform: translate(box.x, box.y) }), el);
   });
+  if (!isMissed) return elements;
+  const own = [layout.arrows.get(arrival)!];
+  const places = listLabelPlaces(own, missed.text, layout.toY(1) - layout.toY(0));
+  const inView = places.filter((place) => isWithin({ ...missed.box, ...place }, left, right));
+  const box = placer.find(missed.text, inView, { own })?.box;
+  return box ? [...elements, drawLabel(layout, { ...missed, box, messages: [arrival] })] : elements;
 }
 
 /** Label the step at which a value is first chosen, or the leader is elected, under the last lifeline. */

@@ -6,7 +6,7 @@
 import { bisect } from "../../scene/timeline.ts";
 import type { Focus } from "../../scene/types.ts";
 import type { Box } from "../boxes.ts";
-import { getDistance, mixPoints } from "../curves.ts";
+import { getDistance, mixPoints, type Point } from "../curves.ts";
 import { attrs, circle, g, path, svg, translate } from "../svg.ts";
 import type { Label, Layout } from "./coordinates.ts";
 import type { Item } from "./item.ts";
@@ -35,14 +35,16 @@ export function isShown({ step, node, messages }: Label, k: number, focus?: Focu
   return messages.some(({ id }) => focus.messages.includes(id));
 }
 
-function drawLabel({ arrows }: Layout, { text, box, messages }: Label) {
+export function drawLabel({ arrows }: Layout, { text, box, messages }: Label) {
   const { x, y, width, height } = box;
-  const dots = messages.flatMap((message) => findEdgePoints(arrows.get(message)!, box));
+  const chords = messages.map((message) => findEdgePoints(arrows.get(message)!, box));
+  const toPoint = (dot: Point) => `${dot.x - x} ${dot.y - y}`;
   return g(
     attrs({ class: "message-label", transform: translate(x, y) }),
     attrs({ "data-m": messages[0].id, "data-slot": messages[0].slot }),
     svg("rect", attrs({ x: -width / 2, y: -height / 2, width, height, rx: CORNER_RADIUS })),
-    dots.map((dot) => circle("anchor", 2, { transform: translate(dot.x - x, dot.y - y) })),
+    path("own-arrow", chords.map((chord) => `M${chord.map(toPoint).join("L")}`).join("")),
+    chords.flat().map((dot) => circle("anchor", 2.25, { transform: `translate(${toPoint(dot)})` })),
     drawLines(text.lines),
   );
 }
@@ -62,7 +64,7 @@ function drawNote({ xs, toY }: Layout, { text, box, step, node }: Label) {
 }
 
 /** Return the points at which a stroke enters and leaves a box. */
-export function findEdgePoints({ start, end }: Stroke, { x, y, width, height }: Box) {
+function findEdgePoints({ start, end }: Stroke, { x, y, width, height }: Box) {
   // The fractions of the stroke between which it is within the box's sides, and then its top and bottom.
   const spans = [
     [x - width / 2, x + width / 2].map((edge) => (edge - start.x) / (end.x - start.x)),

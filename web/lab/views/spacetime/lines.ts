@@ -16,6 +16,10 @@ const WEIGHTS = { strong: 650, plain: 450, muted: 400 };
 export type Part = [style: keyof typeof WEIGHTS, text: string];
 export type Line = Part[];
 
+const SEPARATOR: Part = ["muted", "·"]; // between two pairs on one line
+/** Words in a right-to-left script. Unless they are isolated, they reorder the punctuation around them. */
+const RIGHT_TO_LEFT = /[\u0590-\u08ff]+(?: [\u0590-\u08ff]+)*/g;
+
 export interface TextBlock extends Size {
   lines: Line[];
 }
@@ -30,8 +34,16 @@ const measureLine = (ruler: Ruler, line: Line) =>
 function wrapPair(ruler: Ruler, pair: Line, maxWidth: number): Line[] {
   if (measureLine(ruler, pair) <= maxWidth) return [pair];
   const [style, value] = pair.at(-1)!;
-  const fits = ruler.within(Math.max(maxWidth, MIN_VALUE_WIDTH), FONT_SIZE, WEIGHTS[style]);
-  const rest = wrapText(value, fits, Infinity).map((text): Line => [[style, text]]);
+  const wrap = (width: number) =>
+    wrapText(
+      value,
+      ruler.within(Math.max(width, MIN_VALUE_WIDTH), FONT_SIZE, WEIGHTS[style]),
+      Infinity,
+    );
+  // Lines of about equal length make a narrower label than full lines and a short one.
+  const full = wrap(maxWidth);
+  const even = wrap((1.25 * measureLine(ruler, [[style, value]])) / full.length);
+  const rest = (even.length === full.length ? even : full).map((text): Line => [[style, text]]);
   return pair.length > 1 ? [pair.slice(0, -1), ...rest] : rest;
 }
 
@@ -43,7 +55,9 @@ export function wrapPairs(ruler: Ruler, pairs: Line[], width: number, maxLines: 
   if (pairs.length >= maxLines) {
     const perLine = Math.ceil(pairs.length / maxLines);
     return Array.from({ length: Math.ceil(pairs.length / perLine) }, (_, row) =>
-      pairs.slice(row * perLine, (row + 1) * perLine).flat(),
+      pairs
+        .slice(row * perLine, (row + 1) * perLine)
+        .flatMap((pair, i) => (i ? [SEPARATOR, ...pair] : pair)),
     );
   }
   const lines = pairs.flatMap((pair) => wrapPair(ruler, pair, width));
@@ -62,6 +76,9 @@ export const drawLines = (lines: Line[]) =>
     svg(
       "text",
       attrs({ y: BASELINE + TEXT_HEIGHT * (row - lines.length / 2) }),
-      line.map(([style, text], i) => [i > 0 && " ", svg(`tspan.${style}`, text)]),
+      line.map(([style, text], i) => [
+        i > 0 && " ",
+        svg(`tspan.${style}`, text.replace(RIGHT_TO_LEFT, "\u2067$&\u2069")),
+      ]),
     ),
   );

@@ -1,9 +1,9 @@
 /* Brackets ranges of steps in the space-time diagram. All lengths are in pixels. */
 
 import { bisect, EPSILON } from "../../scene/timeline.ts";
-import type { Link, Scene } from "../../scene/types.ts";
+import type { Link } from "../../scene/types.ts";
 import { attrs, path, svg } from "../svg.ts";
-import type { Context } from "../view.ts";
+import { isSpacedByLabels, type Context } from "../view.ts";
 import type { Layout } from "./coordinates.ts";
 import type { Item } from "./item.ts";
 
@@ -11,38 +11,50 @@ const BRACKET = { top: 38, bottom: 43, baseline: 33, lineHeight: 15 };
 /** The height above the first node's notes that the brackets take. */
 export const PHASE_HEIGHT = BRACKET.bottom;
 
+/** A range of steps. An outage `isAround` its steps, since it begins and ends between two. */
+type Phase = [first: number, last: number, label: string, isAround?: boolean];
+
 /** Return a counterexample's cycle, or else the author's phases, or else the network's outages. */
-export function findPhases({ run, isSparse, view }: Context): NonNullable<Scene["phases"]> {
+export function findPhases(context: Context): Phase[] {
+  const { run } = context;
   if (run.annotation) return [[...run.annotation.cycle, "repeats forever"]];
-  if (run.phases || isSparse || view === "ballots") return run.phases ?? [];
-  return (run.run?.outages ?? []).flatMap(([start, end, links]) => {
+  if (run.phases || !isSpacedByLabels(context)) return run.phases ?? [];
+  return (run.run?.outages ?? []).flatMap(([start, end, links]): Phase[] => {
     const first = run.simulatedTimes.findIndex((time) => time >= start);
     const last = bisect(run.simulatedTimes, (end ?? Infinity) - EPSILON);
-    return 0 <= first && first < last ? [[first, last, nameOutage(links)]] : [];
+    return 0 <= first && first <= last ? [[first, last, nameOutage(run.names, links), true]] : [];
   });
 }
 
-function nameOutage(links: Link[]) {
-  const keys = new Set(links.map(String));
-  return links.every(([from, to]) => keys.has(`${to},${from}`)) ? "partition" : "link down";
+/** Name the smaller side of a partition, or else the links that are down. */
+function nameOutage(names: string[], links: Link[]) {
+  const isDown = (from: number, to: number) => links.some(([a, b]) => a === from && b === to);
+  const sides = names.map((_, from) => names.filter((_, to) => !isDown(from, to)));
+  const [smallest] = sides.toSorted((a, b) => a.length - b.length);
+  const isInside = (node: number) => smallest.includes(names[node]);
+  const isAcross = links.every(([from, to]) => isInside(from) !== isInside(to));
+  if (isAcross && links.length === 2 * smallest.length * (names.length - smallest.length))
+    return `${smallest.join(", ")} cut off`;
+  return `down: ${links.map(([from, to]) => `${names[from]}→${names[to]}`).join(", ")}`;
 }
 
 export const measurePhase = ({ ruler }: Context, label: string) => ruler.width(label, 13, 600) + 10;
 
 /** List a bracket over each phase. */
-export function listPhases(context: Context, { toX, axis }: Layout) {
-  const { run } = context;
+export function listPhases(context: Context, { xs, length, axis }: Layout) {
   const { top, bottom, baseline, lineHeight } = BRACKET;
-  return findPhases(context).map(([first, last, label], index): Item => {
+  return findPhases(context).map(([first, last, label, isAround], index): Item => {
     function draw() {
-      const left = toX(run.displayTimes[first]) + 1.5;
-      const right = toX(run.displayTimes[last]) - 1.5;
+      const left = isAround ? (xs[first] + (xs[first - 1] ?? 0)) / 2 : xs[first] + 1.5;
+      const right = isAround
+        ? (xs[last] + (xs[last + 1] ?? 2 * length - xs[last])) / 2
+        : xs[last] - 1.5;
       const isTooWide = measurePhase(context, label) > right - left + 4;
       // A label that is too wide breaks once, at its first space.
       const lines = isTooWide ? label.replace(" ", "\n").split("\n") : [label];
       const getY = (row: number) => baseline - lineHeight * (lines.length - 1 - row);
       return svg(
-        index % 2 ? "g.phase.alternate" : "g.phase",
+        index % 2 || isAround ? "g.phase.alternate" : "g.phase",
         svg(
           "rect",
           attrs({ x: left, y: top, width: Math.max(right - left, 0), height: axis - top }),

@@ -79,6 +79,9 @@ export class Strips<Item> {
 
 export const getSides = ({ x, width }: Box): [number, number] => [x - width / 2, x + width / 2];
 
+export const isWithin = ({ x, width }: Box, left: number, right: number) =>
+  left <= x - width / 2 && x + width / 2 <= right;
+
 export class Placer {
   readonly boxes = new Strips(getSides);
   readonly strokes = new Strips<Stroke>(({ start, end }) => [start.x, end.x]);

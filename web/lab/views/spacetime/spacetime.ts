@@ -11,17 +11,7 @@ import { bisect, createSpanIndex } from "../../scene/timeline.ts";
 import { pluralize } from "../../shared/text.ts";
 import { clamp, classes, createId } from "../../shared/values.ts";
 import { createCache } from "../cache.ts";
-import {
-  attrs,
-  g,
-  move,
-  path,
-  setChildren,
-  setText,
-  svg,
-  translate,
-  updateAttribute,
-} from "../svg.ts";
+import { attrs, g, move, path, setChildren, setText, svg, translate } from "../svg.ts";
 import { isSpacedByLabels, type Context, type Frame, type View } from "../view.ts";
 import { drawKey } from "./ballots.ts";
 import { BLEED, type Layout, type Viewport } from "./coordinates.ts";
@@ -32,6 +22,7 @@ import { isShown } from "./labels.ts";
 import { layOutDiagram } from "./layout.ts";
 import { drawFields } from "./margin_fields.ts";
 import { drawName } from "./names.ts";
+import { isWithin } from "./placement.ts";
 import { drawAxis, drawTicks } from "./time_axis.ts";
 import { drawBadge } from "./violation.ts";
 
@@ -39,7 +30,6 @@ import { drawBadge } from "./violation.ts";
 const MARGIN = 2; // above the diagram
 const LOOKAHEAD = 140; // from the cursor to the end of a window that hides the future
 const OVERHANG = 10; // of the window, past the end of the lifelines
-const CUT_OPACITY = 0.45;
 const DESCRIPTION = "Space-time diagram: one line per node, with time running left to right";
 
 export class SpacetimeView implements View {
@@ -125,14 +115,12 @@ export class SpacetimeView implements View {
       }
     });
     if (!this.panRange) return;
-    // A text that the window cuts recedes, since the rest of it could be misread.
-    for (const [{ label }, el] of this.#items) {
-      if (!label) continue;
-      const { x, width } = label.box;
-      const isCut =
-        x - width / 2 < start - BLEED || x + width / 2 > start + right - left + OVERHANG;
-      updateAttribute(el, "opacity", isCut ? CUT_OPACITY : 1);
-    }
+    for (const [{ label }, el] of this.#items)
+      if (label)
+        el.classList.toggle(
+          "cut",
+          !isWithin(label.box, start - BLEED, start + right - left + OVERHANG),
+        );
     const later = k > last ? `${pluralize(k - last, "later event")} →` : "";
     this.#edges.earlier.show(
       start > 0,
@@ -183,7 +171,12 @@ export class SpacetimeView implements View {
       // At the end of a run, the last step is no more important than the others.
       const isPlain = k === run.stepCount && !context.isSparse && !findNarrowing(frame, k);
       setChildren(this.#focus.arrows, isPlain ? [] : drawFocusedArrows(viewport));
-      labels.push(...drawFocusLabels(viewport));
+      labels.push(
+        ...drawFocusLabels(
+          viewport,
+          [...this.#items.keys()].flatMap(({ label }) => label ?? []),
+        ),
+      );
     }
     setChildren(this.#focus.labels, [...labels, ...drawBadge(viewport)]);
     setChildren(

@@ -18,14 +18,14 @@ import { writeDiagram, type Wording } from "./wording.ts";
 const PADDING = { label: { width: 12, height: 4 }, note: { width: 10, height: 0 } };
 /** `wrap` is the width of a text, and `patience` is as in sweep.ts. */
 const STYLES = [
-  { wrap: 200, patience: 60 },
-  { wrap: 200, patience: 0 },
+  { wrap: 200, patience: 120 },
+  { wrap: 140, patience: 60 },
   { wrap: 80, patience: 24 },
   { wrap: 80, patience: 0 },
 ];
 const LONG_RUN_STYLE = { wrap: 130, patience: 0 };
 const MAX_FITTED_STEPS = 100;
-const MAX_EXCESS = 2; // No style fits a run that is this many windows long in the first.
+const MAX_EXCESS = 2.5; // No style fits a run that is this many windows long in the first.
 const SHARES = [1, 0.85, 0.6, 0.3]; // of the spare width, until the diagram still fits
 const END_ROOM = 50; // for the ends of the arrows that never arrive
 

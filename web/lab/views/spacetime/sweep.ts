@@ -231,6 +231,11 @@ export class Sweep {
     const events = [...this.#events.find(stroke.start.x - CLEAR, x + CLEAR), ...draft.events];
     if (!this.#placer.isFree(tip) || events.some((event) => passes(stroke, event))) return false;
     draft.tips.push(tip);
+    const shared = this.#fanLabels.get(this.#fans.get(message)!);
+    const isCovered = (box: Box) =>
+      box.width > 2 * RING_RADIUS && box !== shared?.box && crosses(stroke, box);
+    if (this.#setting.patience && this.#placer.boxes.find(stroke.start.x, x).some(isCovered))
+      draft.isTidy = false;
 
     const fan = this.#fans.get(message)!;
     const label = { text: fan.text, step: message.sent, node: message.from, fan };
@@ -247,7 +252,6 @@ export class Sweep {
         replaces,
       );
     };
-    const shared = this.#fanLabels.get(fan);
     let hasRoom = draftAcross(shared?.messages ?? [], shared);
     if (!hasRoom && shared?.messages.length) {
       hasRoom = draftAcross([]);

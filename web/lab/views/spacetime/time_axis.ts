@@ -3,6 +3,7 @@
 import type { Run } from "../../scene/run.ts";
 import { bisect, EPSILON } from "../../scene/timeline.ts";
 import { attrs, g, path, svg } from "../svg.ts";
+import { isSpacedByLabels } from "../view.ts";
 import type { Layout, Viewport } from "./coordinates.ts";
 
 const MAX_INTERVALS = 7; // between ticks
@@ -16,18 +17,26 @@ export const drawAxis = ({ left, right, axis }: Layout) => [
 ];
 
 /**
- * Draw ticks at round simulated times, and return them by time. Their spacing shows where time is
- * stretched or squeezed. Those that are `drawn` already are kept.
+ * Draw ticks where there is room, and return them by their x. Those that are `drawn` already are
+ * kept. Where distance isn't time, each is at a step. Otherwise they are at round times, and their
+ * spacing shows where time is stretched or squeezed.
  */
-export function drawTicks({ run, layout, left, right }: Viewport, drawn: Map<number, SVGElement>) {
-  const findStep = (x: number) => bisect(layout.xs, x);
-  const start = run.simulatedTimes[findStep(left)];
-  const end = run.simulatedTimes[findStep(right) + 1] ?? run.horizon ?? run.simulatedTimes.at(-1)!;
+export function drawTicks(viewport: Viewport, drawn: Map<number, SVGElement>) {
+  const { run, layout, k, left, right } = viewport;
+  const [first, last] = [left, right].map((x) => bisect(layout.xs, x));
+  const end = run.simulatedTimes[last + 1] ?? run.horizon ?? run.simulatedTimes.at(-1)!;
+  const places = isSpacedByLabels(viewport)
+    ? run.simulatedTimes
+        .slice(first, Math.min(last, k) + 1)
+        .map((time, i) => [Number(time.toFixed(2)), layout.xs[first + i]])
+    : listRoundTimes(run.simulatedTimes[first], end).map((time) => [
+        time,
+        layout.toX(interpolateDisplayTime(run, time)),
+      ]);
 
   const ticks = new Map<number, SVGElement>();
   let freeFrom = left;
-  for (const time of listRoundTimes(start, end)) {
-    const x = layout.toX(interpolateDisplayTime(run, time));
+  for (const [time, x] of places) {
     const halfWidth = (DIGIT_WIDTH * `${time}`.length) / 2;
     if (x - halfWidth < freeFrom || x + halfWidth > right - AXIS_NAME_WIDTH) continue;
     freeFrom = x + halfWidth + DIGIT_WIDTH;
@@ -36,7 +45,7 @@ export function drawTicks({ run, layout, left, right }: Viewport, drawn: Map<num
         path("axis", `M${x} ${layout.axis}v4`),
         svg("text.tick", attrs({ x, y: layout.axis + 17 }), time),
       );
-    ticks.set(time, drawn.get(time) ?? draw());
+    ticks.set(x, drawn.get(x) ?? draw());
   }
   return ticks;
 }

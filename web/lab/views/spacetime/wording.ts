@@ -97,7 +97,7 @@ export function writeDiagram({ run, fields }: Context, violation?: Violation): W
   /** A field that starts blank is left out, unless the author or a violation is about it. */
   function writeStart(node: number) {
     const isAskedFor = (name: string) =>
-      fields?.[node] || violation?.reads?.some((read) => read[0] === node && read[1] === name);
+      fields?.[node] || violation?.reads?.some(([_node, field]) => field === name);
     return noted[node].flatMap((name) => {
       const value = read(0, node, name);
       const isDull = isBlank(value) || ["0", "False"].includes(joinChips(value));
