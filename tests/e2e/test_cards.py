@@ -1,6 +1,7 @@
 """Tests for the cards view, with a protocol that the package has never seen."""
 
 import pytest
+from playwright.sync_api import expect
 
 from consensus_book.chapters.paxos import ManyBallots
 from consensus_lab import Message, Node, Partition, Propose, Run, Script, System, simulate
@@ -181,7 +182,8 @@ FIND_STRAY_PILLS = """() => [...document.querySelectorAll(".msg:not(.bare)")].fi
     const others = routes.filter(route => route !== own && isOn(route));
     const hasEnded = route => !route.querySelector(".ahead").getAttribute("d") && route.matches(".focus");
     const endOf = route => route.querySelector(".end").getAttribute("transform");
-    return isOn(own) ? isWaiting && others.some(route => hasEnded(route) && endOf(route) === endOf(own)) : others.length;
+    if (!isOn(own)) return others.length;
+    return isWaiting && others.some(route => hasEnded(route) && endOf(route) === endOf(own));
 }).map(message => message.ariaLabel)"""
 
 

@@ -254,7 +254,7 @@ def test_violation_is_marked_at_its_step_and_node_unless_it_is_quiet(show):
     ("options", "notes"),
     [
         ({"verdict": {"reads": []}}, ["size 7", "commits 1"]),
-        ({"verdict": {"reads": [[C, "commits"]]}}, ["commits 0", "size 7", "commits 1"]),
+        ({"verdict": {"reads": [[C, "commits"]]}}, ["commits 0"] * 3 + ["size 7", "commits 1"]),
         ({"fields": ["size"]}, ["size 0", "size 0", "size 0", "size 7"]),
     ],
 )

@@ -30,10 +30,10 @@ test("a value wraps in any script, and gets wider instead of being cut", () => {
     );
   assert.deepEqual(wrap("[alpha, beta, gamma, delta]", 3), [
     "log",
-    "[alpha, beta, gamma,",
-    "delta]",
+    "[alpha, beta,",
+    "gamma, delta]",
   ]);
-  assert.deepEqual(wrap("日".repeat(25), 3), ["log", "日".repeat(20), "日".repeat(5)]);
+  assert.deepEqual(wrap("日".repeat(25), 3), ["log", "日".repeat(17), "日".repeat(8)]);
   assert.deepEqual(wrap("日".repeat(90), 1), [`log ${"日".repeat(90)}`]);
 });
 

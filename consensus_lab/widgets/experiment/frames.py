@@ -83,7 +83,7 @@ def build_figure_frame(payload: FigurePayload, listings: list[Listing]) -> Figur
 
 
 def _store_scene(scene: Scene, listings: list[Listing]) -> Scene:
-    stored: StoredScene = {**scene, "next": None}  # The reader makes no moves in it.
+    stored: StoredScene = {**scene}
     code = stored.pop("code", None)
     if code is not None:
         if code not in listings:

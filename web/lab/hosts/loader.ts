@@ -15,6 +15,7 @@ export function createLoader(getUrl: (name: string) => string) {
   async function fetchBundle(name: string) {
     const script = document.createElement("script");
     script.src = getUrl(name);
+    script.dataset.name = name; // A file that is named by its digest can't contain its name.
     await new Promise((resolve) => {
       script.onload = resolve;
       script.onerror = resolve;

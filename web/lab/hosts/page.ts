@@ -57,7 +57,7 @@ function createServices({ scripts = {}, python, sizes, isSaved, isProjected }: S
   // `currentScript` is set only while a script first runs, so this can't come after an `await`.
   const base = (document.currentScript as HTMLScriptElement).src;
   const resolve = (url: string) => new URL(url, base).href;
-  const load = createLoader((name) => resolve(scripts[name]));
+  const load = createLoader((name) => resolve(scripts[name] ?? name));
   let client: SendRequest | undefined;
   let hasReplied = false;
 
@@ -161,15 +161,20 @@ function createMounter(
   async function render(element: HTMLElement) {
     element.querySelector(".cl-load-error")?.remove();
     const fallback = element.querySelectorAll(":scope > :not(script)");
-    const [bundle, payload] = await Promise.all([
-      loadBundle(element).catch((error) => {
-        widgets.delete(element);
+    function report(error: unknown) {
+      widgets.delete(element);
+      if (!element.querySelector(".cl-load-error"))
         showLoadError(element, error, () => mount(element));
-      }),
-      getPayload(element),
+    }
+    // An experiment's recordings are in a file of their own; see book_widgets.py.
+    const complete = (payload: any) =>
+      payload.file ? services.load(payload.file).then(unpack, report) : payload;
+    const [bundle, payload] = await Promise.all([
+      loadBundle(element).catch(report),
+      getPayload(element).then(complete),
       loadFonts(),
     ]);
-    if (!bundle) return;
+    if (!bundle || !payload) return;
     const options: MountOptions = {
       ...services,
       request: addSource(services.request, payload.source),

@@ -14,15 +14,15 @@ export function usePanning(ref: ElementRef, view: View | null, u: number, zoom: 
   const lastScroll = useRef(0);
   // Scrolling forces a layout, so it waits until the frame has been painted.
   useEffect(() => {
-    if (!view?.panRange) return;
-    const element = ref.current!;
+    const element = ref.current;
+    if (!element || !view?.panRange) return;
     element.scrollLeft = view.follow!(u) * zoom;
     lastScroll.current = element.scrollLeft;
     setMoved(undefined);
   }, [view, u]);
 
-  function handleScroll() {
-    const { scrollLeft } = ref.current!;
+  function handleScroll({ currentTarget }: Event) {
+    const { scrollLeft } = currentTarget as Element;
     if (scrollLeft === lastScroll.current) return;
     lastScroll.current = scrollLeft;
     setMoved({ view, u, pan: Math.min(scrollLeft / zoom, view!.panRange!) });

@@ -3,6 +3,7 @@
  * dot where each of its own arrows enters and leaves it. All lengths are in pixels.
  */
 
+import type { Run } from "../../scene/run.ts";
 import { bisect } from "../../scene/timeline.ts";
 import type { Focus } from "../../scene/types.ts";
 import type { Box } from "../boxes.ts";
@@ -11,12 +12,12 @@ import { attrs, circle, g, path, svg, translate } from "../svg.ts";
 import type { Label, Layout } from "./coordinates.ts";
 import type { Item } from "./item.ts";
 import { drawLines } from "./lines.ts";
+import { measureMark } from "./marks.ts";
 import type { Stroke } from "./placement.ts";
 
 const CORNER_RADIUS = 7;
-const LEADER_GAP = 4; // from the center of a mark
 
-export const listLabels = (layout: Layout) =>
+export const listLabels = (run: Run, layout: Layout) =>
   layout.labels.map((label): Item => {
     const { box, messages } = label;
     return {
@@ -24,7 +25,7 @@ export const listLabels = (layout: Layout) =>
       last: bisect(layout.xs, box.x + box.width / 2),
       layer: "labels",
       label,
-      draw: () => (messages.length ? drawLabel(layout, label) : drawNote(layout, label)),
+      draw: () => (messages.length ? drawLabel(layout, label) : drawNote(run, layout, label)),
     };
   });
 
@@ -49,13 +50,17 @@ export function drawLabel({ arrows }: Layout, { text, box, messages }: Label) {
   );
 }
 
-function drawNote({ xs, toY }: Layout, { text, box, step, node }: Label) {
+function drawNote(run: Run, { xs, toY }: Layout, { text, box, step, node }: Label) {
   const { x, y, width, height } = box;
   const mark = { x: xs[step] - x, y: toY(node) - y };
   // A note that is off to one side of its mark has a leader line from its corner.
   const isAside = step > 0 && Math.abs(mark.x) > width / 3;
   const corner = { x: Math.sign(mark.x) * (width / 2 - 8), y: (Math.sign(mark.y) * height) / 2 };
-  const tip = mixPoints(mark, corner, LEADER_GAP / getDistance(mark, corner));
+  const tip = mixPoints(
+    mark,
+    corner,
+    (step && measureMark(run, step) + 2) / getDistance(mark, corner),
+  );
   return g(
     attrs({ class: "step-note", transform: translate(x, y), "data-step": step }),
     isAside && path("leader", `M${corner.x} ${corner.y}L${tip.x} ${tip.y}`),

@@ -63,7 +63,7 @@ export class SpacetimeView implements View {
     this.#findItems = createSpanIndex(listItems(context, layout), context.run.stepCount);
     this.#veil = svg("rect.veil", attrs({ y: MARGIN, width, height: height - MARGIN }));
     this.#cursor = g(
-      !context.isDetailed && names.map((_, node) => path("guide", `M10 ${toY(node)}H${width}`)),
+      !context.isDetailed && names.map((_, node) => path("guide", `M11 ${toY(node)}H${width}`)),
       path("cursor", `M0 ${toY(0) - 12}V${axis}`),
     );
     this.#edges = { earlier: drawEdge(layout, -1), later: drawEdge(layout, 1) };

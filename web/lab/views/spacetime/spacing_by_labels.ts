@@ -89,7 +89,7 @@ export function spaceByLabels(
     for (const share of sweep.length < width ? SHARES : []) {
       const spare = share * (width - sweep.length);
       const floors = sweep.xs.map((x, k) => x + (spare * k) / sweep.xs.length);
-      const wider = sweepFrom([...floors, sweep.length + spare - END_ROOM]);
+      const wider = sweepFrom([...floors, mix(sweep.length + spare, width, 0.8) - END_ROOM]);
       if (wider.length <= width) return wider;
     }
     return sweep;

@@ -78,6 +78,7 @@ class Draft {
 }
 
 const getSide = ({ messages: [{ from, to }] }: FanText) => Math.sign(to - from);
+const countRows = ({ from, to }: Message) => Math.abs(to - from);
 const getRight = ({ x, width }: Box) => x + width / 2;
 
 /** Return whether an arrow crosses the lifeline of an event at that event. */
@@ -117,10 +118,11 @@ export class Sweep {
     texts.initial.forEach((text, node) => text && this.#addInitialNote(text, node));
     for (let k = 0; k <= run.stepCount + 1; k++) {
       const start = Math.max(getMinX(k, this.xs), k ? this.xs[k - 1] + MIN_GAP : 0);
-      const x = k > run.stepCount ? start : this.#addStep(k, start);
+      let x = k > run.stepCount ? start : this.#addStep(k, start);
       if (k <= run.stepCount) this.xs.push(x);
-      for (const message of unfinished.get(k) ?? [])
-        this.#advance(Math.max(x, this.#getSlantedX(message)), (draft, x) =>
+      // They end about together. The longest go first, since they have the most events to avoid.
+      for (const message of unfinished.get(k)?.sort((a, b) => countRows(b) - countRows(a)) ?? [])
+        x = this.#advance(Math.max(x, this.#getSlantedX(message)), (draft, x) =>
           this.#draftArrow(draft, message, x),
         );
     }
@@ -318,8 +320,8 @@ export class Sweep {
     );
   }
 
-  #getSlantedX({ sent, from, to }: Message) {
-    return this.xs[sent] + SLANT.base + SLANT.perRow * Math.abs(to - from);
+  #getSlantedX(message: Message) {
+    return this.xs[message.sent] + SLANT.base + SLANT.perRow * countRows(message);
   }
   /** Return whether an event covers nothing, and no arrow passes through it. */
   #isClear(event: Box) {
