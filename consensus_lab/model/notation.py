@@ -9,15 +9,27 @@ from contextlib import suppress
 from enum import Enum
 from typing import Any
 
+from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.messages import Message
 from consensus_lab.model.values import Value
 from consensus_lab.model.values.node_ids import Hint, NodeName, read_hints
-from consensus_lab.model.values.text import Phrase, get_fields, show
+from consensus_lab.model.values.snapshots import strict_equal
+from consensus_lab.model.values.text import Phrase, as_wording, get_fields, show
 
 
 def list_fields(record: Any) -> Iterable[str]:
     """Return the names of the fields of a message, or of another record."""
     return record._fields if isinstance(record, Message) else get_fields(record) or ()  # pyright: ignore[reportPrivateUsage]
+
+
+def is_same(old: Value, new: Value) -> bool:
+    """Like `strict_equal`, but also for what ``format_field`` returns, which no field may be able to hold."""
+    if type(old) is type(new) and type(new) in (Phrase, list):
+        return len(old) == len(new) and all(map(is_same, old, new))
+    try:
+        return strict_equal(old, new)
+    except ProtocolError:
+        return old == new
 
 
 class Notation:
@@ -34,7 +46,7 @@ class Notation:
             with suppress(Exception):  # A variable may share a field's name without sharing its type.
                 substitute = hook(name, value)
                 if substitute is not value:
-                    return substitute, None
+                    return as_wording(substitute), None
         return value, hint
 
     def read_fields(self, message: Any) -> dict[str, tuple[Value, Hint | None]]:
@@ -72,4 +84,4 @@ class Notation:
             return " ".join(map(self.format, value))
         if isinstance(value, Message) and type(value).__str__ is Message.__str__:
             return self._format_message(value, self.read_fields(value), is_clear=True)
-        return '""' if type(value) is str and not value else None
+        return None

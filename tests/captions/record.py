@@ -1,5 +1,7 @@
 """Write down the captions of figures, so that a change to the wording shows as a diff.
 
+A case has its input, which is a run or a reader's move, and then ``----`` and the captions.
+
 Update the files in testdata with ``python -m tests.captions.record``, after ``make notebooks``.
 """
 
@@ -7,7 +9,9 @@ import random
 from functools import partial
 from importlib import import_module
 from pathlib import Path
+from unittest.mock import patch
 
+from consensus_lab.widgets import Figure
 from tests.book.moves import list_moves, read_figures
 from tests.book.variables import PAGES, read_cells, read_payloads
 
@@ -34,7 +38,13 @@ def format_figure(payload):
 
 
 def record_protocols():
-    return "".join(format_figure(draw(name).payload) for name in PROTOCOLS)
+    """Put each protocol's run above its captions."""
+    sections = []
+    for name in PROTOCOLS:
+        with patch(f"tests.captions.protocols.{name}.Figure", wraps=Figure) as create:
+            captions = format_figure(draw(name).payload)
+        sections.append(f"protocols/{name}.py\n{create.call_args.args[0].transcript()}\n----\n{captions}")
+    return "".join(sections)
 
 
 def record_figures():
@@ -48,7 +58,7 @@ def record_forks(page):
         options = [(at, move) for at in shown.stops for move in list_moves(shown.scene, at)]
         at, move = random.Random(title).choice(options)
         moments = [(step, caption) for step, caption in shown.fork(at, **move)["moments"] if step > at]
-        sections.append(format_section(f"{title}, after step {at}: {move}", moments) + "\n")
+        sections.append(format_section(f"{title}, after step {at}: {move}\n----", moments) + "\n")
     return "".join(sections)
 
 

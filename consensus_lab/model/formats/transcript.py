@@ -16,14 +16,12 @@ from collections.abc import Iterator, Sequence
 from copy import copy
 
 from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event, describe, get_choices
 from consensus_lab.model.introspection.new_types import DICTS
-from consensus_lab.model.notation import Notation
+from consensus_lab.model.notation import Notation, is_same
 from consensus_lab.model.values import Value
 from consensus_lab.model.values.node_ids import Hint, read_hints
 from consensus_lab.model.values.ordering import sort_canonically
-from consensus_lab.model.values.snapshots import strict_equal
 from consensus_lab.model.values.text import NO_HINT, Phrase, get_fields, show
 
 OUTPUT_PREFIX = " " * 15 + "| "  # aligns printed text with the events
@@ -104,7 +102,7 @@ class Transcript:
 
     def _list_changes(self, path: str, old: Value, new: Value, hint: Hint | None) -> list[str]:
         """Describe how the value at `path` changed: part by part, unless that takes longer than its new value."""
-        if _is_same(old, new):
+        if is_same(old, new):
             return []
         has_parts = type(old) is type(new) and not isinstance(new, Phrase)
         parts = list(self._iter_changed_parts(path, old, new, hint or NO_HINT)) if has_parts else []
@@ -161,20 +159,10 @@ class Transcript:
         elif removed == 0:  # log[1] = c
             for i in range(start, len(new)):
                 yield from self._list_changes(f"{path}[{i}]", old[i], new[i], hint.get_item(i))
-        elif removed > 0 and all(map(_is_same, old[start + removed :], new[start:])):  # del log[1:3]
+        elif removed > 0 and all(map(is_same, old[start + removed :], new[start:])):  # del log[1:3]
             yield f"del {path}[{start}:{start + removed}]" if removed > 1 else f"del {path}[{start}]"
         elif start:  # log[1:] = [c, d]
             yield f"{path}[{start}:] = {self._show(new[start:], rest)}"
-
-
-def _is_same(old: Value, new: Value) -> bool:
-    """Like `strict_equal`, but also for what ``format_field`` returns, which no field may be able to hold."""
-    if type(old) is type(new) and type(new) in (Phrase, list):
-        return len(old) == len(new) and all(map(_is_same, old, new))
-    try:
-        return strict_equal(old, new)
-    except ProtocolError:
-        return old == new
 
 
 def _indent_output(output: str) -> list[str]:
@@ -184,6 +172,6 @@ def _indent_output(output: str) -> list[str]:
 def _count_common_prefix(old: Sequence[Value], new: Sequence[Value]) -> int:
     """Return the number of items at the start of two sequences that are the same."""
     for position, (old_item, new_item) in enumerate(zip(old, new)):
-        if not _is_same(old_item, new_item):
+        if not is_same(old_item, new_item):
             return position
     return min(len(old), len(new))

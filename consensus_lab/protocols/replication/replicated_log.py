@@ -13,7 +13,7 @@ stays behind until it has a command of its own. `multi_paxos` avoids all three p
 
 from consensus_lab import Message, NodeId
 from consensus_lab.model.values.snapshots import copy_value
-from consensus_lab.protocols.paxos.synod import NO_BALLOT
+from consensus_lab.protocols.paxos.synod import NO_BALLOT, Ballot
 from consensus_lab.protocols.replication.clients import Request
 from consensus_lab.protocols.replication.replicas import Replica
 from consensus_lab.protocols.state_machines import Entry
@@ -34,7 +34,7 @@ class Promise(Message):
 
     slot: int
     ballot: tuple[int, NodeId]
-    accepted: tuple | None
+    accepted: tuple[Ballot, object] | None
 
     caption = "slot {slot}: I promise to ignore all ballots before {ballot}; my last vote: {accepted}"
     label = "slot {slot} {ballot} accepted {accepted}"
@@ -84,7 +84,7 @@ class ReplicatedLog(Replica):
     accepted: dict = {}  # slot -> its last vote: (ballot, entry)
     # proposer
     ballot: tuple[int, NodeId] | None = None  # the ballot it is running
-    promises: dict[NodeId, tuple | None] = {}  # acceptor -> its last vote
+    promises: dict[NodeId, tuple[Ballot, object] | None] = {}  # acceptor -> its vote
     proposal: Entry | None = None  # the entry proposed in phase 2
     votes: set[NodeId] = set()  # the acceptors that have accepted it
 

@@ -1,10 +1,12 @@
 """Explain the violation of a property such as `always` by the values that it read: "Storage has tokens [2, 1]"."""
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 
 from consensus_lab.model.properties.definitions import Property
 from consensus_lab.model.properties.fairness import omit_delivered
 from consensus_lab.model.properties.temporal import EveryStep, LeadsTo
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.snapshots import freeze
 from consensus_lab.viz.scene.printing.phrases import join_phrases
 from consensus_lab.viz.scene.types import NodeField
 from consensus_lab.viz.scene.view_model import RunViewModel
@@ -14,14 +16,17 @@ MAX_FACTS = 6  # Some of the values could mislead without the others, so with mo
 
 def tell_evidence(view_model: RunViewModel, prop: Property, step: int, reads: Sequence[NodeField]) -> str:
     """Return the values of some fields after a step, as a clause. It may be empty."""
-    nodes_by_fact: dict[tuple[str, str, str], list[str]] = {}
-    for node, name in reads:
-        old, new = _format(view_model, max(step - 1, 0), node, name), _format(view_model, step, node, name)
-        fact = name, old if isinstance(prop, EveryStep) else new, new
-        nodes_by_fact.setdefault(fact, []).append(view_model.names[node])
-    if any(old != new for _, old, new in nodes_by_fact):
-        nodes_by_fact = {fact: nodes for fact, nodes in nodes_by_fact.items() if fact[1] != fact[2]}
-    clauses = [_tell_fact(nodes, *fact) for fact, nodes in nodes_by_fact.items() if len(nodes_by_fact) <= MAX_FACTS]
+    since = max(step - 1, 0) if isinstance(prop, EveryStep) else step
+    facts: dict[tuple[str, Hashable, Hashable], list[int]] = {}  # by field, and its old and new value
+    for node, name in sorted(reads, key=lambda read: read.name != "up"):
+        old, new = (freeze(_read(view_model, each, node, name), sort=True) for each in (since, step))
+        facts.setdefault((name, old, new), []).append(node)
+    facts = {(name, old, new): nodes for (name, old, new), nodes in facts.items() if old != new} or facts
+    clauses = [
+        _tell_fact(view_model, since if old != new else step, step, nodes, name)
+        for (name, old, new), nodes in facts.items()
+        if sum(other != "up" for other, _, _ in facts) <= MAX_FACTS
+    ]
     if isinstance(prop, LeadsTo):
         is_stuck = omit_delivered(view_model.run).is_quiescent()
         clauses.append("nothing more can happen" if is_stuck else "this can go on forever")
@@ -29,19 +34,23 @@ def tell_evidence(view_model: RunViewModel, prop: Property, step: int, reads: Se
     return f"{'; '.join(leading)}{';' if len(leading) > 1 else ','} and {last}" if leading else last
 
 
-def _format(view_model: RunViewModel, step: int, node: int, name: str) -> str:
-    """Format a field as a property sees it, which for a crashed node isn't what its card shows."""
-    value = view_model.run.configurations[step].state(node).get(name)
-    return view_model.format_literal(value, name, view_model.system.classes[node])
+def _read(view_model: RunViewModel, step: int, node: int, name: str) -> Value:
+    """Return a field as a property sees it, which for a crashed node isn't what its card shows."""
+    configuration = view_model.run.configurations[step]
+    return ({"up": node not in configuration.crashed} | configuration.state(node)).get(name)
 
 
-def _tell_fact(nodes: list[str], name: str, old: str, new: str) -> str:
-    subject = join_phrases(nodes)
+def _tell_fact(view_model: RunViewModel, since: int, step: int, nodes: list[int], name: str) -> str:
+    """Tell the value that a field has at some nodes after a step, and the one after step `since` if that differs."""
+    values = [_read(view_model, each, nodes[0], name) for each in (since, step)]
+    old, new = (view_model.format_literal(value, name, view_model.system.classes[nodes[0]]) for value in values)
+    subject = join_phrases(view_model.names[node] for node in nodes)
     verb = "has" if len(nodes) == 1 else "have"
-    if name == "up" and new == "none":  # It isn't a field, and is listed only if the node has crashed.
-        return f"{subject} {'is' if len(nodes) == 1 else 'are'} down"
-    if old != new:
+    if name == "up" and name not in view_model.get_fields(step, nodes[0]):
+        return f"{subject} {'is' if len(nodes) == 1 else 'are'} {'up' if values[1] else 'down'}"
+    if since < step:
         return f"{name} goes from {old} to {new} at {subject}"
     if name == "decided":
-        return f"{subject} {verb} {'not decided' if new == 'none' else f'decided {new}'}"
-    return f"{name} is {new} at {subject}" if new in ("True", "False", "none") else f"{subject} {verb} {name} {new}"
+        return f"{subject} {verb} {'not decided' if values[1] is None else f'decided {new}'}"
+    is_flag = values[1] is None or isinstance(values[1], bool)
+    return f"{name} is {new} at {subject}" if is_flag else f"{subject} {verb} {name} {new}"

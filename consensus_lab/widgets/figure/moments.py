@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.properties.definitions import Property
 from consensus_lab.model.run import Run
-from consensus_lab.viz.scene.captions.key_moments import narrate_moment
+from consensus_lab.viz.scene.captions.moments import narrate_moment
 from consensus_lab.viz.scene.types import Scene
 from consensus_lab.widgets.figure.find_step import Condition, find_steps
 from consensus_lab.widgets.figure.focus import NOTHING, Passage, build_focus, keep_awaited_messages, read_tags
@@ -153,8 +153,8 @@ def list_default_moments(scenes: Sequence[Scene]) -> list[list[KeyMoment]]:
     sides = []
     for steps in steps_by_side:
         waiting = [steps[-1]] * (count - len(steps))
-        key_moments: list[KeyMoment] = [{"k": step, "text": ""} for step in steps + waiting]
-        if len(scenes) > 1:
+        key_moments: list[KeyMoment] = [{"k": step, "text": "", "isAutomatic": True} for step in steps + waiting]
+        if len(scenes) > 1 and not any("opening" in scene for scene in scenes):
             key_moments[0]["text"] = "Both runs start here."
         sides.append(key_moments)
     return sides

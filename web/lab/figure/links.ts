@@ -8,6 +8,9 @@
  * A fork's steps count from where it forks. The figure also lists the reader's moves before that,
  * and those steps are 0, -1 and so on.
  *
+ * If the library chose the moments, `event=9` follows with the number of events that have happened.
+ * That takes precedence, because it means the same in every release.
+ *
  * Once either of two runs has forked, each has a place of its own. The parked one's has the same
  * fields, with `other-` before their names. Its step has a fraction if it was parked in motion.
  *
@@ -18,6 +21,7 @@
 import { encode } from "../player/links.ts";
 import type { Session } from "../player/session.ts";
 import { chooseMomentsAfterFork } from "../player/stops.ts";
+import type { Stop } from "../scene/types.ts";
 
 const OTHER = "other-";
 
@@ -25,6 +29,8 @@ const OTHER = "other-";
 export interface Place {
   /** The index of the key moment, counted from the fork. It may be out of range, or not a number. */
   moment: number;
+  /** The number of events before that moment, if the link gives it. */
+  event: number | null;
   /** The index of the recorded branch. The same applies. */
   branch: number;
   /** The reader's own run. */
@@ -46,6 +52,7 @@ export interface FigureLink {
 /** What a pane shows: its session's current run, at a position among the key moments. */
 interface Shown {
   session: Session;
+  stops: Stop[];
   position: number;
 }
 
@@ -71,9 +78,11 @@ export async function createFigureQuery(
   return query;
 }
 
-async function writePlace(query: URLSearchParams, prefix: string, { session, position }: Shown) {
+async function writePlace(query: URLSearchParams, prefix: string, shown: Shown) {
+  const { session, stops, position } = shown;
   const step = Math.max(position, 0) - countEarlierMoments(session) + 1;
   query.set(`${prefix}step`, `${Number(step.toFixed(3))}`);
+  if (stops[position]?.isAutomatic) query.set(`${prefix}event`, `${stops[position].k}`);
   if (session.isOriginal.value) return;
   if (session.isRecorded) {
     query.set(`${prefix}branch`, `${session.location.value.branch + 1}`);
@@ -86,12 +95,14 @@ async function writePlace(query: URLSearchParams, prefix: string, { session, pos
 
 function readPlace(query: URLSearchParams, prefix: string): Place {
   const getIndex = (name: string) => Number(query.get(prefix + name) ?? 1) - 1;
-  const fork = query.get(`${prefix}fork`) ?? "";
+  const getCount = (name: string) =>
+    /^\d+$/.test(query.get(prefix + name) ?? "") ? getIndex(name) + 1 : null;
   return {
     moment: getIndex("step"),
     branch: getIndex("branch"),
     data: query.get(`${prefix}data`),
-    fork: /^\d+$/.test(fork) ? Number(fork) : null,
+    fork: getCount("fork"),
+    event: getCount("event"),
   };
 }
 

@@ -1,7 +1,6 @@
-"""Small pieces of English for captions and alt text: verbs, lists and the ends of sentences."""
+"""Small pieces of English for captions and alt text: verbs, lists and numbers."""
 
 from collections.abc import Iterable
-from itertools import groupby
 from typing import NamedTuple
 from unicodedata import bidirectional
 
@@ -9,7 +8,6 @@ from consensus_lab.model.values.text import join_words
 
 FIRST_STRONG_ISOLATE = "\u2068"
 POP_DIRECTIONAL_ISOLATE = "\u2069"
-MAX_SHORT_LABEL = 10  # characters
 MAX_QUOTED_VALUE = 80  # characters, in a sentence
 NUMBERS = "zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"
 
@@ -37,37 +35,9 @@ def isolate_bidi(name: str) -> str:
     return name
 
 
-def end_sentence(sentence: str) -> str:
-    """Append a period unless the sentence ends with a punctuated quotation."""
-    return sentence if sentence.endswith(("!”", "?”", ".”")) else sentence + "."
-
-
 def join_phrases(phrases: Iterable[str]) -> str:
     """Join phrases into an English list with a serial comma."""
     return join_words(phrases, serial_comma=True)
-
-
-def share_verbs(phrases: Iterable[str]) -> list[str]:
-    """Merge consecutive phrases with the same verb.
-
-    >>> share_verbs(["sets a to 1", "sets b to 2", "decides red"])
-    ['sets a to 1 and b to 2', 'decides red']
-    """
-    merged = []
-    for verb, group in groupby(phrases, key=_get_first_word):
-        objects = [phrase.removeprefix(f"{verb} ") for phrase in group]
-        merged.append(f"{verb} {join_phrases(objects)}")
-    return merged
-
-
-def _get_first_word(phrase: str) -> str:
-    word, _, _ = phrase.partition(" ")
-    return word
-
-
-def count_words(text: str) -> int:
-    """Return the number of words in `text`."""
-    return len(text.split())
 
 
 def spell(number: int) -> str:
@@ -83,8 +53,3 @@ def format_float(number: float) -> str:
 def shorten(text: str, limit: int | None = MAX_QUOTED_VALUE) -> str:
     """Cut a text that has more than `limit` characters, and end it with an ellipsis."""
     return text if limit is None or len(text) <= limit else text[: limit - 1] + "…"
-
-
-def abbreviate(text: str) -> str:
-    """Replace a long value label with "it"; the color swatch next to it identifies the value."""
-    return text if len(text) <= MAX_SHORT_LABEL else "it"

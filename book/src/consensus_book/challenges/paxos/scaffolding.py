@@ -11,17 +11,17 @@ A failed run shows the text of these classes beside the reader's code, so anythi
 from typing import Any
 
 from consensus_lab import Node, NodeId
-from consensus_lab.protocols.paxos import NO_BALLOT, Accept, Accepted, Decided, Prepare, Promise
+from consensus_lab.protocols.paxos import NO_BALLOT, Accept, Accepted, Ballot, Decided, Prepare, Promise
 
 
 class Ballots(Node):
     """A node that starts ballots, each numbered (round, node) and higher than any it has seen."""
 
     promised: tuple[int, NodeId] = NO_BALLOT  # the acceptor ignores earlier ballots
-    accepted: tuple | None = None  # its last vote: (ballot, value)
+    accepted: tuple[Ballot, object] | None = None  # its last vote: (ballot, value)
     client_value: Any = None  # the value this node's client proposed
     ballot: tuple[int, NodeId] = NO_BALLOT  # the ballot that this node runs
-    promises: dict[NodeId, tuple | None] = {}  # acceptor -> its last vote
+    promises: dict[NodeId, tuple[Ballot, object] | None] = {}  # acceptor -> its vote
     proposal: Any = None  # the value picked for this ballot
     votes: set[NodeId] = set()  # the acceptors that have accepted the proposal
 

@@ -4,18 +4,18 @@ A higher ballot can overwrite a value that is already chosen.
 """
 
 from consensus_lab import Node, NodeId
-from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise
+from consensus_lab.protocols.paxos import Accept, Accepted, Ballot, Decided, Prepare, Promise
 
 
 class PromiseOnly(Node):
     # Acceptor state
-    promised: tuple = (0, 0)  # the highest ballot we've promised
-    accepted: tuple | None = None  # our last vote: (ballot, value)
+    promised: Ballot = (0, 0)  # the highest ballot we've promised
+    accepted: tuple[Ballot, object] | None = None  # our last vote: (ballot, value)
 
     # Proposer state
     client_value: object = None  # what our client asked for
-    ballot: tuple | None = None  # the ballot we're running
-    promises: dict[NodeId, tuple | None] = {}  # acceptor -> its last vote
+    ballot: Ballot | None = None  # the ballot we're running
+    promises: dict[NodeId, tuple[Ballot, object] | None] = {}  # acceptor -> its vote
     proposal: object = None  # this ballot's value, once phase 1 is over
     votes: set[NodeId] = set()  # the acceptors that have voted for it
 

@@ -11,7 +11,7 @@ from consensus_book.chapters.replication.raft_scenarios import SCENARIOS
 from consensus_lab import ProtocolError
 from consensus_lab.protocols import Raft
 from consensus_lab.viz.scene.build import build_scene
-from consensus_lab.viz.scene.captions.key_moments import narrate_moment
+from consensus_lab.viz.scene.captions.moments import narrate_moment
 from consensus_lab.viz.scene.types import Scene
 from consensus_lab.widgets.payloads import Entry, KeyMoment, build_entry
 from consensus_lab.widgets.requests.dispatch import Context, Request, handler
@@ -74,12 +74,12 @@ def handle_example(request: Request, _context: Context) -> ExampleReply:
 
 def _narrate_failure(scene: Scene, variant: Variant) -> list[KeyMoment]:
     """Return the scene's key moments, with full captions only where they show the missing rule."""
-    steps = [step for step, _ in scene.get("moments") or ()]
+    steps = sorted({*variant.faulty_steps, *(step for step, _ in scene.get("moments") or ())})
     moments: list[KeyMoment] = []
     for since, step in pairwise([0, *steps]):
         if step in variant.faulty_steps:
             text = variant.caption or narrate_moment(scene, since, step)
         else:
-            text = narrate_moment(scene, since, step, is_brief=True)
+            text = narrate_moment(scene, since, step, is_brief=True, is_news=True)
         moments.append({"k": step, "text": text})
     return moments

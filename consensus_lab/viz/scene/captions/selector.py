@@ -1,94 +1,64 @@
-"""Choose the steps at which a reader's fork pauses, and caption them.
+"""Choose the steps at which a run without narration pauses.
+
+A short run pauses at every step, but consecutive steps that do nothing share a moment. A long run is summarized. So is
+a reader's fork of a protocol that has stories (see `brief`), where most steps only count a reply.
 
 A reader makes a move to see what comes of it. So each move starts a *part* of the run, which lasts until the next one,
-and a part is told on its own. Its move is always a moment, and so are any fault or violation, its first commit,
-its first and last election, and its first decision with the broadcast that led to it.
+and a part is summarized on its own. Some steps are always moments: the move, the first few faults and the last, and any violation
+with what brought it about. After the move and after each of those faults, so are the first commit, the first and last
+election, and the first decision with the broadcast that led to it.
 
-Any other step has to be *news*, and the first of its kind in the part. Nothing is added to reach a number: a crash
+Any other step has to be *news*, and the first of its kind in the part. A counterexample starts like any other run and
+goes wrong late, so there it is the last of its kind among the `causes`. Nothing is added to reach a number: a crash
 that changes nothing is followed only by the run's ending.
 """
 
 from collections.abc import Hashable, Iterator, Mapping
-from itertools import pairwise
+from itertools import pairwise, takewhile
 
-from consensus_lab.viz.scene.captions.key_moments import choose_steps, classify_majorities, narrate_moment
-from consensus_lab.viz.scene.captions.short import Discard
-from consensus_lab.viz.scene.types import MessageRow, MomentRow, NodeState, Scene, Step
-from consensus_lab.viz.scene.verdicts import list_told_verdicts, name_violation, tell_violation
+from consensus_lab.viz.scene.captions.log_stories import Discard
+from consensus_lab.viz.scene.captions.moments import MAX_FAULTS, NODE_FAULTS, is_idle, is_opening, narrate_moment
+from consensus_lab.viz.scene.causes import find_causes, find_late_delivery, find_sending_step, find_violating_step
+from consensus_lab.viz.scene.types import MessageRow, MomentRow, NodeState, Scene
+from consensus_lab.viz.scene.verdicts import list_told_verdicts
 
-MAX_MOMENTS_BEFORE_FORK = 4  # unless more steps than that are essential
-MAX_MOMENTS_IN_PART = 6  # likewise; the ending comes on top
+MAX_SHORT_RUN = 40  # steps
+MAX_MOMENTS_IN_PART = 6  # unless more steps than that are essential; the ending comes on top
 
 
-def choose_fork_moments(scene: Scene, fork: int, discards: Mapping[int, Discard]) -> list[MomentRow]:
+def choose_moments(scene: Scene, fork: int | None, discards: Mapping[int, Discard]) -> list[MomentRow]:
     """Return the steps at which to pause, from step 0 on, with their captions.
 
-    The run has its first `fork` steps in common with the one from which it forked. At the steps in `discards`, a
+    A reader's run has its first `fork` steps in common with the one from which it forked. At the steps in `discards`, a
     server discards entries of its log.
     """
-    last = len(scene["steps"])
-    moves = [number for number, step in enumerate(scene["steps"], 1) if "by" in step]
-    first = min(fork + 1, last + 1, *moves)
-    chosen = {0, *choose_steps(scene, range(1, first), MAX_MOMENTS_BEFORE_FORK)}
-    story = _Story(scene, discards)
-    for start, stop in pairwise(sorted({first, *moves, last + 1})):
-        chosen.update(story.choose(range(start, stop)))
-
-    moments = [MomentRow(0, narrate_moment(scene, 0, 0))]
-    for since, number in pairwise(sorted(chosen | {last})):
-        if number == last:
-            caption = _tell_ending(scene, is_news=last in chosen)
-        elif number < first or not _is_intervention(scene["steps"][number - 1]):
-            caption = narrate_moment(scene, since, number, is_brief=True)
-        else:
-            caption = _tell_intervention(scene, number)
-        moments.append(MomentRow(number, caption))
-    return moments
+    steps = scene["steps"]
+    last = len(steps)
+    if last <= MAX_SHORT_RUN and (fork is None or not any("story" in step for step in steps)):
+        pairs = enumerate(pairwise(steps), 1)
+        shared = {number for number, pair in pairs if all(map(is_idle, pair)) and "verdicts" not in pair[0]}
+        chosen = set(range(1, last + 1)) - shared
+    else:
+        moves = [number for number, step in enumerate(steps, 1) if "by" in step]
+        starts = sorted({1, min(fork or 0, last) + 1, *moves, last + 1})
+        summary = _Summary(scene, discards, is_fork=fork is not None)
+        chosen = {number for start, stop in pairwise(starts) for number in summary.choose(range(start, stop))}
+    return [
+        MomentRow(number, narrate_moment(scene, since, number, is_brief=fork is not None, is_news=number in chosen))
+        for since, number in pairwise([0, *sorted({0, *chosen, last})])
+    ]
 
 
-def _is_intervention(step: Step) -> bool:
-    """Return whether a step is a reader's move, or has a fault."""
-    return "by" in step or "outages" in step or step["kind"] in ("crash", "restart")
-
-
-def _tell_step(step: Step) -> str:
-    return " ".join([*step.get("outages", ()), step.get("story", step["caption"])])
-
-
-def _tell_intervention(scene: Scene, number: int) -> str:
-    """Caption a move or a fault by itself, with no summary of the steps before it."""
-    caption = _tell_step(scene["steps"][number - 1])
-    for verdict in list_told_verdicts(scene):
-        violation = name_violation(verdict)
-        if verdict["violated"] == number and violation not in caption:
-            return f"{caption} {violation}."
-    return caption
-
-
-def _tell_ending(scene: Scene, is_news: bool) -> str:
-    """Say how the run ends, after its last step if that `is_news`."""
-    ending = scene.get("ending") or ""
-    if not is_news:
-        return ending
-    step = scene["steps"][-1]
-    caption = _tell_step(step)
-    if step.get("effect") == "fails":  # Then the caption and the ending both give the error.
-        return caption
-    for verdict in list_told_verdicts(scene):
-        violation = f"{tell_violation(verdict)}."
-        if ending.startswith(violation):  # A step without a story has its full caption, which says the same.
-            caption = caption.replace(f" {violation}", "")
-    return f"{caption} {ending}"
-
-
-class _Story:
+class _Summary:
     """What is worth telling in each part of one run."""
 
-    def __init__(self, scene: Scene, discards: Mapping[int, Discard]) -> None:
+    def __init__(self, scene: Scene, discards: Mapping[int, Discard], is_fork: bool) -> None:
         self._scene = scene
         self._discards = discards
         self._steps = dict(enumerate(scene["steps"], 1))
-        self._majorities = classify_majorities(scene)
+        self._majorities = _classify_majorities(scene)
+        self._violation = 0 if is_fork else find_violating_step(scene)  # A fork is about its moves.
+        self._causes = find_causes(scene) if self._violation else set()
         self._has_log = "logs" in scene
         self._is_for_deciding = any(verdict["name"] == "Termination" for verdict in list_told_verdicts(scene))
         self._sent: dict[int, list[MessageRow]] = {}  # by step
@@ -101,7 +71,10 @@ class _Story:
 
     def choose(self, part: range) -> set[int]:
         """Return the steps at which to pause in a part."""
-        chosen = set(self._iter_essential_steps(part))
+        faults = [each for each in part if "outages" in self._steps[each] or self._steps[each]["kind"] in NODE_FAULTS]
+        chosen = {*faults[:MAX_FAULTS], *faults[-1:], *filter(part.__contains__, self._iter_essential_steps())}
+        for start, stop in pairwise(sorted({part.start, *faults[:MAX_FAULTS], part.stop})):
+            chosen.update(self._iter_outcomes(range(start, stop)))
         told = {self._classify(number) for number in chosen}
         for number in sorted(filter(self._is_news, part), key=self._rank):
             kind = self._classify(number)
@@ -112,18 +85,25 @@ class _Story:
         taken = {self._discards[number].taken for number in chosen if number in self._discards}
         return chosen | {number for number in taken if number in part}
 
-    def _iter_essential_steps(self, part: range) -> Iterator[int]:
-        yield from (number for number in part if _is_intervention(self._steps[number]))
-        for verdict in list_told_verdicts(self._scene):
-            violation = verdict["violated"]
-            if violation is not None and violation in part and not verdict.get("eventual"):
-                yield violation
-        majorities = [majority for majority in self._scene.get("majorities", ()) if majority["step"] in part]
-        commits = [majority["step"] for majority in majorities if "index" in majority]
+    def _iter_essential_steps(self) -> Iterator[int]:
+        """Yield the end of the opening proposals, the reader's moves, and the violations."""
+        scene = self._scene
+        yield len(list(takewhile(lambda step: is_opening(scene, step), scene["steps"])))
+        yield from (number for number, step in self._steps.items() if "by" in step)
+        yield from (verdict["violated"] or 0 for verdict in list_told_verdicts(scene) if not verdict.get("eventual"))
+        if self._violation:
+            commit = max(self._list_commits(range(self._violation)), default=0)
+            yield from (find_sending_step(scene, self._violation) or 0, find_late_delivery(scene) or 0, commit)
+
+    def _list_commits(self, part: range) -> list[int]:
+        return [each["step"] for each in self._scene.get("majorities", ()) if "index" in each and each["step"] in part]
+
+    def _iter_outcomes(self, part: range) -> Iterator[int]:
+        """Yield what comes of the move or fault with which some steps begin."""
         elections = [number for number in part if self._is_election(number)]
         decisions = [number for number in part if self._steps[number].get("mark") == "decide"]
         setbacks = [number for number in part if self._is_setback(number, move=part.start)]
-        yield from [*commits[:1], *elections[:1], *elections[-1:], *decisions[:1], *setbacks[:1]]
+        yield from [*self._list_commits(part)[:1], *elections[:1], *elections[-1:], *decisions[:1], *setbacks[:1]]
         if decisions and not self._has_log and (request := self._find_broadcast(decisions[0])) in part:
             yield request
 
@@ -153,7 +133,7 @@ class _Story:
         step = self._steps[number]
         if number in self._majorities or number in self._discards or step["kind"] == "propose":
             return True
-        if step["kind"] in ("drop", "duplicate"):
+        if step["kind"] in ("drop", "duplicate", *NODE_FAULTS):  # The next caption tells a crash or a restart.
             return False
         if self._is_outdated(number) and step.get("mark") is None:
             return False
@@ -170,8 +150,8 @@ class _Story:
             is_request = received is not None and received.sender in clients
             return is_deposed or is_answer or ((is_request or step["kind"] == "timeout") and has_changed and bool(sent))
         if decided := self._list_decided(number):  # The outcome is settled, unless another value is still about.
-            return "effect" in step and (step.get("mark") == "decide" or after["value"] not in decided)
-        if "effect" in step or sent or after["status"] != before["status"]:
+            return "mark" in step and (step["mark"] == "decide" or after["value"] not in decided)
+        if "mark" in step or sent or after["status"] != before["status"]:
             return True
         return has_changed and not self._is_for_deciding
 
@@ -205,19 +185,21 @@ class _Story:
             return number  # Every election and commit is news.
         if number in self._discards or "decision" in step:  # The latter is a node's second.
             return "change of mind", step["node"]
-        if not self._has_log and "effect" in step and "stopped" not in step:
-            return step["effect"], self._majorities.get(number)
+        before, after = self._get_change(number)
+        if not self._has_log and "mark" in step and self._is_for_deciding:
+            return step["mark"], after["value"], self._majorities.get(number)
         message = self._get_message(number)
-        subject = message.label if message else step.get("name")
+        subject = message.label if message else step.get("name", step.get("value"))
         sent = frozenset(each.label for each in self._sent.get(number, ()))
-        return step["kind"], subject, step.get("stopped"), sent
+        fields = () if self._is_for_deciding or self._has_log or after is before else after["fields"]
+        return step["kind"], subject, step.get("stopped"), sent, tuple(field.name for field in fields)
 
-    def _rank(self, number: int) -> tuple[bool, bool, int]:
-        """Return a key that sorts first what a step achieves, then what a node starts or refuses, then the rest."""
+    def _rank(self, number: int) -> tuple[bool, bool, bool, int]:
+        """Return a key that puts causes first, and then what a step achieves, and what a node starts or refuses."""
         step = self._steps[number]
         is_major = number in self._majorities or number in self._discards or step.get("mark") == "decide"
-        is_notable = "effect" in step or step["kind"] != "deliver"
-        return not is_major, not is_notable, number
+        is_notable = "mark" in step or "stopped" in step or step["kind"] != "deliver"
+        return number not in self._causes, not is_major, not is_notable, -number if self._violation else number
 
     def _get_change(self, number: int) -> tuple[NodeState, NodeState]:
         """Return the state of a step's node before and after it. A new state lists only the fields that changed."""
@@ -231,3 +213,14 @@ class _Story:
     def _list_decided(self, number: int) -> list[str | None]:
         """Return the values that live nodes have decided before a step."""
         return [state["value"] for state in self._states[number - 1] if state["state"] == "decided"]
+
+
+def _classify_majorities(scene: Scene) -> dict[int, Hashable]:
+    """Return the kind of each step that elects a leader, commits an entry, or first gives a value a majority."""
+    kinds: dict[int, Hashable] = {}
+    for majority in scene.get("majorities", ()):
+        if "value" not in majority:
+            kinds[majority["step"]] = majority["step"]  # Every election and commit is news.
+        elif majority["value"] not in kinds.values():
+            kinds[majority["step"]] = majority["value"]
+    return kinds

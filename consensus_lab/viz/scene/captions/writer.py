@@ -1,0 +1,195 @@
+"""Turn the facts of a step into words.
+
+A caption names everything, since any of it may be the cause of a bug: "B receives Prepare 1A from A. It sets promised
+to 1A and sends Promise 1A accepted none to A." A story is one sentence, and leaves the contents of most messages to the
+picture: "B hears Prepare 1A from A, sets promised to 1A, and replies with Promise."
+"""
+
+from collections.abc import Iterable, Iterator
+from itertools import groupby
+from typing import NamedTuple
+
+from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Restart, Timeout
+from consensus_lab.model.messages import Message
+from consensus_lab.model.values.text import show
+from consensus_lab.viz.scene.appearance import VOTE_FIELDS
+from consensus_lab.viz.scene.captions.changes import Changed
+from consensus_lab.viz.scene.captions.facts import (
+    Decided,
+    Drew,
+    Fact,
+    Printed,
+    Recovered,
+    Sent,
+    Stopped,
+    Timed,
+    list_start_facts,
+)
+from consensus_lab.viz.scene.printing.phrases import get_field_verbs, join_phrases, shorten, spell
+from consensus_lab.viz.scene.printing.printer import MAX_ITEMS
+from consensus_lab.viz.scene.view_model import RunViewModel
+
+MAX_QUOTED_WORDS = 4  # in the ``caption`` of a message that a story quotes
+MAX_NAMED_FIELDS = 2  # of a message whose contents a story gives
+MAX_STARTS = 3  # that the first caption tells
+FIELD_NOUNS = {"decided": "its decision", "vote": "its vote", "voted_for": "its vote"}
+
+
+class Predicate(NamedTuple):
+    """A verb and what follows it. Consecutive ones share a verb, as in "sets a to 1 and b to 2"."""
+
+    verb: str
+    rest: str
+    is_list: bool = False  # whether `rest` has an "and" of its own
+
+
+class Writer:
+    """The writer of one step of one node: of its story if `is_brief`, and otherwise of its caption."""
+
+    def __init__(self, view_model: RunViewModel, step: int, node: int, is_brief: bool = False) -> None:
+        self._view_model = view_model
+        self._step = step
+        self._node = node
+        self._is_brief = is_brief
+        self._name = view_model.names[node]
+        self._event = view_model.run.events[step - 1] if step else None
+        self._sender = self._event.envelope.sender if isinstance(self._event, Deliver) else None
+
+    def write(self, facts: list[Fact]) -> str:
+        """Tell the step's event, and then the facts."""
+        event, names = self._event, self._view_model.names
+        if isinstance(event, (Drop, Duplicate)):
+            message = self._view_model.format_message(event.envelope.message)
+            verb = "loses" if isinstance(event, Drop) else "duplicates"
+            return f"The network {verb} {message} from {names[event.envelope.sender]} to {self._name}."
+        if isinstance(event, Crash):
+            return self._tell_crash()
+        before, after = self._view_model.run.configurations[self._step - 1 : self._step + 1]
+        if before.failure(self._node):
+            return f"{self._name} has halted and does nothing."
+        trigger = self.tell_trigger()
+        if failure := after.failure(self._node):
+            return f"{trigger}. {self._name} {failure}." + (f" It {self.join(facts)}." if facts else "")
+        if not facts:
+            return f"{trigger}. {'It had no state to lose' if isinstance(event, Restart) else 'Nothing changes'}."
+        return f"{self.join(facts, trigger)}." if self._is_brief else f"{trigger}. It {self.join(facts)}."
+
+    def tell_trigger(self) -> str:
+        """Say what makes the node run, as in "B receives Vote red from A"."""
+        view_model = self._view_model
+        match self._event:
+            case Timeout(_, timer):
+                return f"{self._name} times out" if self._is_brief else f"{self._name}’s timer “{show(timer)}” goes off"
+            case Deliver(envelope) if envelope.sender != self._node:
+                verb = "hears" if self._is_brief or view_model.fill_caption(envelope.message) else "receives"
+                copy = "a duplicate of " if view_model.is_duplicate(self._step) else ""
+                remark = (
+                    "" if self._is_brief or view_model.is_up(self._step, envelope.sender) else ", which has crashed"
+                )
+                message = self._name_message(envelope.message)
+                return f"{self._name} {verb} {copy}{message} from {view_model.names[envelope.sender]}{remark}"
+            case _:
+                return view_model.describe_event(view_model.run.events[self._step - 1])
+
+    def join(self, facts: Iterable[Fact], *opening: str) -> str:
+        """List what the facts say that the node does, after an `opening` clause if there is one."""
+        predicates = [predicate for fact in facts for predicate in self._word(fact)]
+        groups = [list(group) for _, group in groupby(predicates, key=lambda predicate: predicate.verb)]
+        clauses = [f"{group[0].verb} {_join([each.rest for each in group], group[0].is_list)}" for group in groups]
+        return _join([*opening, *clauses], not opening and (len(groups[0]) > 1 or groups[0][0].is_list))
+
+    def _tell_crash(self) -> str:
+        receivers = {
+            record.envelope.receiver
+            for record in self._view_model.run.message_records
+            if record.envelope.sender == self._node and record.sent <= self._step < (record.end or self._step + 1)
+        }
+        names = [self._view_model.names[receiver] for receiver in sorted(receivers - {self._node})]
+        remark = f" What it sent to {join_phrases(names)} is still in flight." if names else ""
+        return f"{self._name} crashes.{remark}"
+
+    def _name_message(self, message: Message) -> str:
+        """Quote a message's ``caption``, or else print it. A story has only its name if those are long by design."""
+        quotation = self._view_model.fill_caption(message)
+        if quotation and not (self._is_brief and len(getattr(message, "caption", "").split()) > MAX_QUOTED_WORDS):
+            return f"“{quotation}”"
+        is_long = self._is_brief and len(message._fields) > MAX_NAMED_FIELDS
+        return type(message).__name__ if is_long else self._view_model.format_message(message)
+
+    def _word(self, fact: Fact) -> Iterator[Predicate]:
+        match fact:
+            case Stopped(is_rejected):
+                yield Predicate("rejects" if is_rejected else "ignores", "it" if self._is_brief else "the message")
+            case Recovered(name, is_kept):
+                yield Predicate("remembers" if is_kept else "has forgotten", FIELD_NOUNS.get(name, name))
+            case Drew(value) | Decided(value):
+                yield Predicate("draws" if isinstance(fact, Drew) else "decides", self._view_model.format_value(value))
+            case Changed():
+                yield (self._is_brief and self._word_outcome(fact)) or self._word_change(fact)
+            case Sent(messages):
+                yield from self._word_sends(messages)
+            case Timed(action, name):
+                yield Predicate(action, f"its timer “{show(name)}”")
+            case Printed(line):
+                yield Predicate("prints", f"“{line}”")
+
+    def _word_change(self, change: Changed) -> Predicate:
+        name, action, values, key = change
+        write = self._view_model.printer.format
+        more = [f"{len(values) - MAX_ITEMS} more"] if len(values) > MAX_ITEMS else []
+        text = ", ".join([*(shorten(write(*value)) for value in values[:MAX_ITEMS]), *more])
+        path = f"{name}[{shorten(write(*key))}]" if key else name
+        forms = {"clears": name, "changes": name, "adds": f"{text} to {name}", "removes": f"{text} from {name}"}
+        return Predicate(action, forms.get(action, f"{path} to {text}"))
+
+    def _word_outcome(self, change: Changed) -> Predicate | None:
+        """Say what the change of a role or a vote amounts to, or return None for any other."""
+        held = self._view_model.get_appearance(self._step, self._node).held
+        if change.name == "role" and (role := self._view_model.get_role(self._step, self._node)):
+            return Predicate("becomes", role)
+        if held and held.field == change.name and change.name in VOTE_FIELDS:
+            return Predicate(get_field_verbs(held.field).action, shorten(held.label))
+        return None
+
+    def _word_sends(self, messages: Iterable[tuple[int, Message]]) -> Iterator[Predicate]:
+        """Name each message once, with its receivers. Those that a reader couldn't tell apart count as one."""
+        batches: dict[tuple[str, int], list[Message]] = {}
+        for receiver, message in messages:
+            label = type(message).__name__ if self._is_brief else self._view_model.format_message(message)
+            batches.setdefault((label, receiver), []).append(message)
+        groups: dict[tuple[str, int], list[int]] = {}  # by label and number of copies
+        for (label, receiver), batch in batches.items():
+            groups.setdefault((label, len(batch) if len(set(batch)) < len(batch) else 1), []).append(receiver)
+        for (receivers, copies), run in groupby(groups, key=lambda key: (groups[key], key[1])):
+            labels = [label for label, _ in run]
+            times = {1: "", 2: " twice"}.get(copies, f" {copies} times")
+            is_broadcast = len(receivers) == self._view_model.system.n - 1 > 1
+            names = (
+                "everyone" if is_broadcast else join_phrases(self._view_model.names[node] for node in sorted(receivers))
+            )
+            if self._is_brief and receivers == [self._sender] and len(groups) == len(labels):
+                yield Predicate("replies with", f"{join_phrases(labels)}{times}")
+            else:
+                is_list = len(labels) > 1 or (len(receivers) > 1 and not is_broadcast)
+                yield Predicate("sends", f"{join_phrases(labels)} to {names}{times}", is_list)
+
+
+def _join(parts: list[str], is_first_a_list: bool) -> str:
+    return ", and ".join(parts) if len(parts) == 2 and is_first_a_list else join_phrases(parts)
+
+
+def tell_start(view_model: RunViewModel) -> str | None:
+    """Say what the nodes' ``start`` did, or return None if that is nothing, or the run begins later."""
+    if view_model.run.configurations[0] != view_model.system.initial():
+        return None
+    actors: dict[str, list[str]] = {}  # by what they do
+    for node, name in enumerate(view_model.names):
+        if facts := list_start_facts(view_model, node):
+            actors.setdefault(Writer(view_model, 0, node).join(facts), []).append(name)
+    clauses = []
+    for action, names in list(actors.items())[:MAX_STARTS]:
+        several = "every node" if len(names) == view_model.system.n else f"each of {join_phrases(names)}"
+        clauses.append(f"{several if len(names) > 1 else names[0]} {action}")
+    if count := sum(map(len, list(actors.values())[MAX_STARTS:])):
+        clauses.append("one more node acts too" if count == 1 else f"{spell(count)} more nodes act too")
+    return f"At the start, {'; '.join(clauses)}." if clauses else None
