@@ -24,6 +24,8 @@ def list_fields(record: Any) -> Iterable[str]:
 
 def is_same(old: Value, new: Value) -> bool:
     """Like `strict_equal`, but also for what ``format_field`` returns, which no field may be able to hold."""
+    if old is new or type(new) is str is type(old):  # most parts of a long log
+        return old is new or old == new
     if type(old) is type(new) and type(new) in (Phrase, list):
         return len(old) == len(new) and all(map(is_same, old, new))
     try:
@@ -81,7 +83,7 @@ class Notation:
         if self.is_node(value, hint):
             return self.names[int(value)]
         if isinstance(value, Phrase):
-            return " ".join(map(self.format, value))
+            return " ".join(self.format(as_wording(part)) for part in value)
         if isinstance(value, Message) and type(value).__str__ is Message.__str__:
             return self._format_message(value, self.read_fields(value), is_clear=True)
         return None

@@ -73,7 +73,7 @@ def test_ending_says_that_there_is_no_majority():
 @pytest.mark.ci
 def test_follower_applies_an_entry_and_does_not_commit_it():
     scene = read_figures("05a_raft_rules")["Matching by index"].fork(48, kind="timeout", node=0, name="election")
-    assert "A applies x=2. State machine safety is violated." in list_captions(scene, 48)
+    assert "A applies x=2. State machine safety is violated: " in " ".join(list_captions(scene, 48))
     assert "A applies x=2" in [majority["text"] for majority in scene["majorities"]]
 
 
@@ -105,7 +105,9 @@ def test_repair_of_a_log_is_told():
 def test_ballot_that_decides_is_told():
     shown = read_figures("04_paxos")["Why Paxos is safe"]
     scene = shown.fork(22, kind="crash", node=4)
-    assert "D hears Promise from A, accepts red, and sends Accept to everyone." in " ".join(list_captions(scene, 22))
+    assert "from A, accepts red, sets proposal to red, adds D to votes, and sends Accept" in " ".join(
+        list_captions(scene, 22)
+    )
 
 
 @pytest.mark.ci
@@ -119,7 +121,7 @@ def test_ending_says_that_a_partition_leaves_no_majority():
 def test_violation_at_the_last_step_is_told_once():
     shown = read_figures("05b_building_on_the_log")["A stale read"]
     *_, caption = list_captions(shown.fork(36, kind="drop", msg=30), 36)
-    assert caption.startswith("Alice hears from A") and caption.endswith("The run goes on.")
+    assert caption.startswith("Alice hears Answer red from A") and caption.endswith("The run goes on.")
     assert caption.count("Linearizable is violated: no order explains") == 1
 
 
@@ -129,7 +131,7 @@ def test_request_that_cannot_commit_is_told():
     run = shown.fork(32, kind="crash", node=1)["run"]
     scene = shown.send(type="continue", run=run, at=33, seed=1, event={"kind": "crash", "node": 2})
     story = " ".join(list_captions(scene, 33))
-    assert "A hears Request Add -70 from D" in story and "there is no majority" in story
+    assert "A hears “my request 2: Add -70” from D" in story and "there is no majority" in story
 
 
 @pytest.mark.ci
@@ -146,4 +148,33 @@ def test_restart_is_told_by_the_fields_on_its_card():
     at = shown.stops[-1]
     crashed = shown.send(type="extend", run=shown.scene["run"], at=at, event={"kind": "crash", "node": 0})
     scene = shown.send(type="continue", run=crashed["run"], at=at + 1, seed=1, event={"kind": "restart", "node": 0})
-    assert list_captions(scene, at + 1)[0].startswith("A restarts. It remembers log. ")
+    assert list_captions(scene, at + 1)[0].startswith("A restarts. It remembers log and accepted. ")
+
+
+def test_restarted_server_says_that_it_forgot_its_vote():
+    shown = read_figures("05a_raft_rules")["A forgotten vote"]
+    scene = shown._replace(scene=shown.fork(4, kind="crash", node=1)).fork(5, kind="restart", node=1)
+    assert list_captions(scene, 5)[0] == "B restarts. It remembers its term and has forgotten its role and its vote."
+
+
+def test_restarted_server_has_no_decision_to_remember():
+    shown = read_figures("05_replication")["An ordinary write"]
+    at = len(shown.scene["steps"])
+    scene = shown._replace(scene=shown.fork(at, kind="crash", node=0)).fork(at + 1, kind="restart", node=0)
+    assert "remembers" in scene["steps"][at + 1]["caption"] and "decision" not in scene["steps"][at + 1]["caption"]
+
+
+def test_nodes_that_decide_twice_are_named_once():
+    shown = read_figures("04_paxos")["Two ballots"]
+    crashed = shown.fork(2, kind="crash", node=2)
+    scene = shown._replace(scene=crashed).fork(len(crashed["steps"]), kind="restart", node=2)
+    assert scene["ending"].startswith("A decided red and then blue, and B and C decided blue and then red")
+
+
+def test_crash_is_not_blamed_if_the_run_was_stuck_already():
+    shown = read_figures("04_paxos")["The two phases of Paxos"]
+    at = shown.stops[1]
+    restarted = shown._replace(scene=shown.fork(at, kind="crash", node=2)).fork(at + 1, kind="restart", node=2)
+    end = len(restarted["steps"])
+    [caption] = list_captions(shown._replace(scene=restarted).fork(end, kind="crash", node=0), end)
+    assert caption == "A crashes. Nothing more can happen, so nobody can decide."

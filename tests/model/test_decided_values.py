@@ -120,12 +120,13 @@ def test_agreement_compares_containers_as_python_does(first, second, wrap):
     "first, second, expected",
     [
         (1, 2, "A decided 1, B decided 2"),
-        (1, "1", "A decided 1 (int), B decided 1 (str)"),
+        (1, "1", 'A decided 1, B decided "1"'),
         (1, True, "A decided 1 (int), B decided True (bool)"),
         ([1], deque([1]), "A decided [1] (list[int]), B decided [1] (deque[int])"),
-        ({1}, frozenset("1"), "A decided {1} (set[int]), B decided {1} (set[str])"),
-        ({"a": [1]}, {"a": ["1"]}, "(dict[str, list[int]]), B decided {a: [1]} (dict[str, list[str]])"),
-        (Note(1), Note("1"), "(Note[str])"),
+        ({1}, frozenset("1"), 'A decided {1}, B decided {"1"}'),
+        ({1}, frozenset({True}), "A decided {1} (set[int]), B decided {True} (set[bool])"),
+        ({"a": [1]}, {"a": [1.0]}, "(dict[str, list[int]]), B decided {a: [1.0]} (dict[str, list[float]])"),
+        (Note(1), Note("1"), 'B decided Note(value="1")'),
     ],
 )
 def test_agreement_names_the_types_of_values_that_look_alike(first, second, expected):
@@ -142,7 +143,7 @@ def test_validity_compares_and_names_types_as_agreement_does():
             self.decide(frozenset(value) if isinstance(value, set) else str(value))
 
     assert explore(System(Converter, 2, {0: {1, 2}}), properties=[Validity()])
-    assert "decided 1 (str), which" in explore(System(Converter, 2, {0: 1})).results["Validity"].reason
+    assert 'decided "1", which' in explore(System(Converter, 2, {0: 1})).results["Validity"].reason
 
 
 def test_simulated_run_is_neither_true_nor_false():

@@ -212,10 +212,10 @@ def test_final_state_of_a_crashed_node_has_only_durable_fields():
 
 def test_figures_name_the_same_things():
     scene = build_scene(explore(SYSTEM).results["Termination"].run)
-    assert [step["caption"].split(". Nothing")[0] for step in scene["steps"][1:]] == [
+    assert [step["caption"] for step in scene["steps"][1:]] == [
         "A receives State(pred=1, succs=[3, 0]) from C. It adds C to heard.",
         "A receives Suspect B from C. It sets members[B] to SUSPECT.",
-        "A receives Write(slot=2) from C. It sets store[2] to x",
+        "A receives Write(slot=2) from C. It sets store[2] to x.",
     ]
     assert scene["messages"][0][-1] == [{"word": "pred"}, "1", {"word": "succs"}, "[3, 0]"]
 
@@ -281,8 +281,8 @@ def test_control_characters_are_escaped():
     run = Run(System(DecidesEach, 1, names=["A\x07"]), [Propose(0, "two\r\nlines"), Propose(0, value)])
     lines = str(run).split("\n")
     assert all((line.expandtabs() if "|" in line else line).isprintable() for line in lines)
-    assert lines[1].endswith(r"A\x07 proposes two\r\nlines: decides two\r\nlines")
-    assert lines[-1].endswith(r"then café\x1b[2K\x08\t\x9b\u202e")
+    assert lines[1].endswith(r'A\x07 proposes "two\r\nlines": decides "two\r\nlines"')
+    assert lines[-1].endswith(r'then "café\x1b[2K\x08\t\x9b\u202e"')
     assert "| got\tcafé" in str(run)
 
 

@@ -77,7 +77,7 @@ def test_every_widget_tells_the_contents_the_changes_and_the_timers():
     run = report["Safe"].run
     assert read_figure(run) == read_stage(run) == read_stage(report)
     assert read_figure(run) == [
-        "The run starts here.",
+        "At the start, Shop sends Charge to Bank and starts its timer “audit” and its timer “retry”.",
         "Bank receives Charge from Shop. It sets charges to 1 and sends Response(request=1, status=412, body=conflict) "
         "to Shop.",
         "Shop receives Response(request=1, status=412, body=conflict) from Bank. It sets state to gave up, status to "
@@ -97,7 +97,6 @@ def test_copy_that_the_network_makes_is_a_duplicate():
     [envelope] = run.last.in_flight
     _, first, second = build_scene(run.then(Duplicate(envelope), Deliver(envelope), Deliver(envelope)))["steps"]
     assert "duplicate" not in first["caption"] and "a duplicate of Charge" in second["caption"]
-    assert "a duplicate of Charge" in second["story"]
 
 
 def test_duplicate_that_fails_an_assertion_is_called_one():
@@ -123,7 +122,7 @@ def test_change_to_a_hidden_item_of_a_long_list_is_told():
             pass
 
     [step] = build_scene(simulate(System(Ledger, 1, {0: 7})))["steps"]
-    assert step["caption"] == "A proposes 7. It changes rows."
+    assert step["caption"] == "A proposes 7. It sets rows[400] to 7."
 
 
 def test_loss_of_items_is_told():

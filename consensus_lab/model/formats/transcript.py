@@ -37,6 +37,7 @@ class Transcript:
         self._system = configurations[0].system
         self._notation = Notation(self._system.names, self._system.classes)
         self._show = self._notation.format
+        self._shown: dict[tuple[int, str], tuple[Value, tuple[Value, Hint | None]]] = {}  # see `_substitute`
 
     def list_lines(self, times: Sequence[float], outputs: Sequence[str], is_stuck: bool) -> list[str]:
         """Return the title, each event with what it printed, and the final state if the run `is_stuck`."""
@@ -95,10 +96,17 @@ class Transcript:
         old = before.read_field(node, name) if before.has_fields(node, name) else None
         new = after.read_field(node, name)
         if self._notation.hooks:
-            old_shown, _ = self._notation.substitute(name, copy(old), hint)  # A hook may sort it in place.
-            if changes := self._list_changes(name, old_shown, *self._notation.substitute(name, copy(new), hint)):
+            old_shown, _ = self._substitute(node, name, old)
+            if changes := self._list_changes(name, old_shown, *self._substitute(node, name, new)):
                 return changes
         return self._list_changes(name, old, new, hint)
+
+    def _substitute(self, node: int, name: str, value: Value) -> tuple[Value, Hint | None]:
+        """Apply ``format_field``. The latest result is kept, since a field's new value is the old one next time."""
+        if (node, name) not in self._shown or self._shown[node, name][0] is not value:
+            # A hook may sort it in place.
+            self._shown[node, name] = value, self._notation.substitute(name, copy(value), self._get_hint(node, name))
+        return self._shown[node, name][1]
 
     def _list_changes(self, path: str, old: Value, new: Value, hint: Hint | None) -> list[str]:
         """Describe how the value at `path` changed: part by part, unless that takes longer than its new value."""
@@ -154,7 +162,7 @@ class Transcript:
         rest = hint._replace(parts=hint.parts[start:])
         if is_extended and (old or isinstance(new, list)):  # log += [c]
             yield f"{path} += {self._show(new[start:], rest)}"
-        elif isinstance(new, tuple) and len(show(new)) <= MAX_WHOLE_TUPLE:
+        elif isinstance(new, tuple) and len(new) < MAX_WHOLE_TUPLE / 2 and len(show(new)) <= MAX_WHOLE_TUPLE:
             return
         elif removed == 0:  # log[1] = c
             for i in range(start, len(new)):

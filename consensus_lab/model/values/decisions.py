@@ -40,7 +40,7 @@ def is_equal(a: Value, b: Value) -> bool:
 def show_decision(value: Value, others: Sequence[Value]) -> str:
     """Format a value, with its type if it could be mistaken for one of the `others`.
 
-    >>> show_decision(1, ["1"]), show_decision((1, 2.0), [(1, 2)]), show_decision(1, [2])
+    >>> show_decision(1, [True]), show_decision((1, 2.0), [(1, 2)]), show_decision(1, [2])
     ('1 (int)', '(1, 2.0) (tuple[float | int])', '1')
     """
     is_ambiguous = any(other == value or show(other) == show(value) for other in others)

@@ -34,7 +34,7 @@ class Promise(Message):
 
     slot: int
     ballot: tuple[int, NodeId]
-    accepted: tuple[Ballot, object] | None
+    accepted: tuple[Ballot, Entry] | None
 
     caption = "slot {slot}: I promise to ignore all ballots before {ballot}; my last vote: {accepted}"
     label = "slot {slot} {ballot} accepted {accepted}"
@@ -84,7 +84,7 @@ class ReplicatedLog(Replica):
     accepted: dict = {}  # slot -> its last vote: (ballot, entry)
     # proposer
     ballot: tuple[int, NodeId] | None = None  # the ballot it is running
-    promises: dict[NodeId, tuple[Ballot, object] | None] = {}  # acceptor -> its vote
+    promises: dict[NodeId, tuple[Ballot, Entry] | None] = {}  # acceptor -> its vote
     proposal: Entry | None = None  # the entry proposed in phase 2
     votes: set[NodeId] = set()  # the acceptors that have accepted it
 

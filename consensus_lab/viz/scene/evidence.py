@@ -18,7 +18,7 @@ def tell_evidence(view_model: RunViewModel, prop: Property, step: int, reads: Se
     """Return the values of some fields after a step, as a clause. It may be empty."""
     since = max(step - 1, 0) if isinstance(prop, EveryStep) else step
     facts: dict[tuple[str, Hashable, Hashable], list[int]] = {}  # by field, and its old and new value
-    for node, name in sorted(reads, key=lambda read: read.name != "up"):
+    for node, name in sorted(reads, key=lambda read: read.name == "up"):
         old, new = (freeze(_read(view_model, each, node, name), sort=True) for each in (since, step))
         facts.setdefault((name, old, new), []).append(node)
     facts = {(name, old, new): nodes for (name, old, new), nodes in facts.items() if old != new} or facts
@@ -43,7 +43,8 @@ def _read(view_model: RunViewModel, step: int, node: int, name: str) -> Value:
 def _tell_fact(view_model: RunViewModel, since: int, step: int, nodes: list[int], name: str) -> str:
     """Tell the value that a field has at some nodes after a step, and the one after step `since` if that differs."""
     values = [_read(view_model, each, nodes[0], name) for each in (since, step)]
-    old, new = (view_model.format_literal(value, name, view_model.system.classes[nodes[0]]) for value in values)
+    owner = view_model.system.classes[nodes[0]]
+    old, new = (view_model.format_literal(*view_model.substitute(name, value, owner)) for value in values)
     subject = join_phrases(view_model.names[node] for node in nodes)
     verb = "has" if len(nodes) == 1 else "have"
     if name == "up" and name not in view_model.get_fields(step, nodes[0]):

@@ -100,7 +100,7 @@ def test_every_rule_runs_and_has_a_counterexample(rule):
 
 
 MISTAKES = {
-    "Ignore former leaders": "It sets log to T1 x and leader to A",
+    "Ignore former leaders": "It sets log to [T1 x] and leader to A",
     "Vote once per term": "It sets voted_for to B",
     "Win a majority of votes": "sets role to leader",
     "Check the candidate's log": "vote for me in term 2; my log ends with entry 0",
@@ -119,7 +119,7 @@ def test_known_failure_gives_details_only_for_the_mistake(rule):
     [[moments]] = handle_request({"type": "raft_example", "rule": rule})["stage"]["moments"]
     captions = {moment["k"]: moment["text"] for moment in moments}
     assert MISTAKES[rule] in " ".join(captions.pop(step) for step in VARIANTS[rule].faulty_steps)
-    assert not any("_" in caption for caption in captions.values())
+    assert [caption for caption in captions.values() if "_" in caption] == []
     assert "is violated: " in moments[-1]["text"]
 
 
@@ -127,7 +127,8 @@ def test_written_caption_of_a_known_failure_is_true():
     variant = VARIANTS["Check the previous entry"]
     [step] = variant.faulty_steps
     run = SCENARIOS[variant.protocol](variant.protocol)
-    full = build_scene(run, code=False)["steps"][step - 1]["caption"]
+    told = build_scene(run, code=False)["steps"][step - 1]
+    full = " ".join([told["caption"], *told["verdicts"]])
     trigger, _, verdict = variant.caption.split(". ")
     assert trigger in full and verdict in full and "sets commit_index to 1" in full
     [(_, sent)] = run.events[step - 1].envelope.message.entries

@@ -35,7 +35,7 @@ def build_counterexample(length, name):
 def test_given_name_is_quoted_in_the_banner_and_the_captions(name):
     scene = build_counterexample(3, name)
     assert scene["properties"][0]["headline"] == f"“{name}” is violated"
-    assert f"“{name}” is violated" in scene["ending"] and f"“{name}” is violated" in scene["steps"][-1]["caption"]
+    assert f"“{name}” is violated" in scene["ending"] and f"“{name}” is violated" in scene["steps"][-1]["verdicts"][0]
 
 
 @pytest.mark.parametrize("length", [9, 40, 41])
@@ -43,7 +43,7 @@ def test_counterexample_has_full_captions_and_if_short_one_for_every_step(length
     scene = build_counterexample(length, "P")
     moments = dict(scene["moments"])
     assert (len(moments) == length + 1) == (length <= 40)
-    assert all(text.endswith(scene["steps"][step - 1]["caption"]) for step, text in moments.items() if step)
+    assert all(text.startswith(scene["steps"][step - 1]["caption"]) for step, text in moments.items() if step)
 
 
 @pytest.mark.parametrize(

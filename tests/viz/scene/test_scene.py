@@ -35,21 +35,20 @@ def test_scene_is_valid_for_simulations(system):
 
 
 def list_captions(run):
-    return [step["caption"] for step in build_scene(run)["steps"]]
+    return [" ".join([step["caption"], *step.get("verdicts", ())]) for step in build_scene(run)["steps"]]
 
 
 def test_majority_vote_captions():
     run = simulate(System(MajorityVote, 5, TWO), seed=3, faults=[(1.2, Crash(2))])
     captions = list_captions(run)
     assert captions[0] == (
-        "A proposes red. It sets vote to red, adds A red to votes, and sends VoteFor red to everyone and Voted red to "
-        "everyone."
+        "A proposes red. It sets vote to red and votes[A] to red, and sends VoteFor red and Voted red to everyone."
     )
-    assert "D hears from A: “I voted red”. It adds A red to votes." in captions
-    assert "B hears from A: “vote for red!” It ignores the message." in captions
+    assert "D hears “I voted red” from A. It sets votes[A] to red." in captions
+    assert "B hears “vote for red!” from A. It ignores the message." in captions
     assert "C crashes. What it sent to A, B, D, and E is still in flight." in captions
     assert captions[-1] == (
-        "D hears from C, which has crashed: “I voted red”. It adds C red to votes and decides red. "
+        "D hears “I voted red” from C, which has crashed. It sets votes[C] to red and decides red. "
         "Now every live node has decided."
     )
 
@@ -74,8 +73,11 @@ def test_tie_break_captions():
     run = find_late_vote_run()
     captions, data = list_captions(run), build_scene(run)
     agreement = data["properties"][0]
-    assert agreement["sign"] == "ne" and "But A and D decided red." in captions[agreement["violated"] - 1]
-    assert any(caption.endswith("to votes and starts its timer “tie”.") for caption in captions)
+    assert (
+        agreement["sign"] == "ne"
+        and "Agreement is violated: A decided red, E decided blue." in captions[agreement["violated"] - 1]
+    )
+    assert any(caption.endswith("and starts its timer “tie”.") for caption in captions)
     assert any("’s timer “tie” goes off. It decides blue." in caption for caption in captions)
     assert any(caption.startswith("The network loses ") for caption in captions)
     timers = [
@@ -133,8 +135,8 @@ def test_restart_caption_names_the_lost_timers():
         ([None], [], "clears read"),
         ([], None, "sets read to none"),
         (None, (), "sets read to ()"),
-        ({"a": 1, "b": 2}, {"b": 2, "a": 1}, "changes read"),
-        (1, "1", "changes read from 1 to '1'"),
+        ({"a": 1, "b": 2}, {"b": 2, "a": 1}, "sets read to {a: 1, b: 2}"),
+        (1, "1", 'sets read to "1"'),
     ],
     ids=repr,
 )
@@ -162,13 +164,13 @@ def test_coordinator_captions():
     captions = list_captions(simulate(System(Coordinator, 3, {0: "red", 1: "blue"}), seed=1))
     assert captions[0] == "A proposes red. It sends Initialize red to C."
     assert captions[2].endswith("It sets value to red, decides red, and sends Final red to everyone.")
-    assert captions[3] == "C hears from B: “please initialize to blue”. It ignores the message."
+    assert captions[3] == "C hears “please initialize to blue” from B. It ignores the message."
 
 
 def test_shared_memory_captions():
     captions = list_captions(simulate(System([Memory, CheckThenAct, CheckThenAct], **THREADS), seed=1))
-    assert captions[0].startswith("Thread 1 proposes Ada. It ")
-    assert captions[7].startswith("Memory hears from thread 2: “set it to Grace”. It sets value to Grace and sends ")
+    assert captions[0].startswith("thread 1 proposes Ada. It ")
+    assert captions[7].startswith("memory hears “set it to Grace” from thread 2. It sets value to Grace and sends ")
     assert captions[-1].endswith("Now thread 1 and thread 2 have decided.")
     data = build_scene(simulate(System([Memory, LockThenAct, LockThenAct], **THREADS), seed=1))
     assert data["nodes"][0]["fields"] == [
@@ -196,7 +198,7 @@ def test_custom_property_appears_in_scene():
 
     data = build_scene(simulate(System(MajorityVote, 2, {0: "red"}), seed=1), properties=[*CONSENSUS, Hurry()])
     assert data["properties"][-1] | {"sign": "bang", "violated": 1} == data["properties"][-1]
-    assert data["steps"][0]["caption"].endswith("“Hurry” is violated: A has voted.")
+    assert data["steps"][0]["verdicts"] == ["“Hurry” is violated: A has voted."]
 
 
 def test_valency_changes_are_listed():
@@ -250,7 +252,7 @@ def test_message_fields_named_like_templates_are_plain_data():
             self.decide(message.caption)
 
     run = simulate(System(Tagger, 2, {0: "red"}))
-    assert "Tagged(label={number}, caption=red, number=7)" in json.dumps(build_scene(run))
+    assert 'Tagged(label="{number}", caption=red, number=7)' in build_scene(run)["steps"][1]["text"]
 
 
 def test_only_the_second_delivery_of_a_message_is_marked_as_a_duplicate():

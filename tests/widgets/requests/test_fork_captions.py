@@ -105,7 +105,7 @@ def test_late_replies_are_not_told():
 def test_coordinator_is_seen_to_ignore_a_second_proposal():
     run = simulate(System(Coordinator, 3, {0: "red"}))
     move, refusal = list_captions(fork(run, kind="propose", node=1, value="blue"), len(run))
-    assert move.startswith("B proposes blue") and "blue” from B and ignores it" in refusal
+    assert move.startswith("B proposes blue") and "blue” from B. It ignores the message" in refusal
 
 
 def test_acceptor_is_seen_to_keep_its_promise():

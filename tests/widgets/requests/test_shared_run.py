@@ -12,7 +12,7 @@ from consensus_lab import Crash, ProtocolError, System, explore, simulate
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.protocols.raft.raft import Raft
 from consensus_lab.viz.scene.build import build_scene
-from consensus_lab.viz.scene.captions.full import Narrator
+from consensus_lab.viz.scene.captions.facts import list_facts
 from consensus_lab.widgets.requests.dispatch import handle_request
 from consensus_lab.widgets.requests.parsing import MAX_EVENTS
 from tests.model.damage import damage
@@ -142,8 +142,10 @@ def test_size_limit_applies_to_the_whole_scene():
 
 
 def test_scene_is_abandoned_as_soon_as_it_is_too_large(monkeypatch):
-    steps, build_caption = [], Narrator.build_caption
-    monkeypatch.setattr(Narrator, "build_caption", lambda self, k: steps.append(k) or build_caption(self, k))
+    steps = []
+    monkeypatch.setattr(
+        "consensus_lab.viz.scene.build.list_facts", lambda run, k: steps.append(k) or list_facts(run, k)
+    )
     with pytest.raises(ProtocolError, match="MB to draw"):
         build_scene(RUN, max_size=10)
     assert steps == [1]

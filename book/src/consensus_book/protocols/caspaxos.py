@@ -37,7 +37,7 @@ class Promise(Message):
     """Phase 1b; `accepted` is the sender's last vote: (ballot, (state, first command)), or None."""
 
     ballot: tuple[int, NodeId]
-    accepted: tuple[Ballot, object] | None
+    accepted: tuple[Ballot, tuple] | None
 
     caption = "I promise to ignore all ballots before {ballot}; my last vote: {accepted}"
     label = "{ballot} accepted {accepted}"
@@ -74,10 +74,10 @@ class Register(Server):
 
     # acceptor
     promised: tuple[int, NodeId] = NO_BALLOT  # earlier ballots are ignored
-    accepted: tuple[Ballot, object] | None = None  # the last vote: (ballot, (state, first command))
+    accepted: tuple[Ballot, tuple] | None = None  # the last vote: (ballot, (state, first command))
     # proposer
     ballot: tuple[int, NodeId] | None = None  # the ballot it is running
-    promises: dict[NodeId, tuple[Ballot, object] | None] = {}  # acceptor -> its vote
+    promises: dict[NodeId, tuple[Ballot, tuple] | None] = {}  # acceptor -> its vote
     proposal: tuple | None = None  # the value proposed in phase 2: (state, first command)
     votes: set[NodeId] = set()  # the acceptors that have accepted it
 

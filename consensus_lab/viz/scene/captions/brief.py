@@ -5,7 +5,7 @@ changes to those fields. It also tells what a delivery leaves in any other, such
 that causes the rest of the step. A server with a log has too much bookkeeping for that; see `log_stories`.
 """
 
-from consensus_lab.model.events import Deliver
+from consensus_lab.model.events import Deliver, Restart
 from consensus_lab.model.values.snapshots import strict_equal
 from consensus_lab.viz.scene.appearance import VOTE_FIELDS
 from consensus_lab.viz.scene.captions.changes import Changed
@@ -24,10 +24,16 @@ def select_facts(view_model: RunViewModel, step: int, facts: list[Fact]) -> list
     shown = {*(card or ()), *VOTE_FIELDS, "voted_for", "role", "decided"}
     is_server = has_log(defaults)
 
+    def is_restored(name: str) -> bool:
+        """Return whether ``restart`` has computed a field again, so that it doesn't look forgotten."""
+        return strict_equal(fields.get(name), view_model.get_fields(step - 1, event.node).get(name))
+
     def is_told(fact: Fact) -> bool:
         match fact:
+            case Changed(name) | Recovered(name, False) if isinstance(event, Restart) and is_restored(name):
+                return False
             case Changed(name, action) if name in shown:
-                return action != "changes"
+                return action != "changes" and not (action == "clears" and name in ("role", "voted_for"))
             case Changed(name):
                 is_reset = strict_equal(fields.get(name), defaults.get(name))
                 return isinstance(event, Deliver) and not (is_server or is_reset)
@@ -35,9 +41,9 @@ def select_facts(view_model: RunViewModel, step: int, facts: list[Fact]) -> list
                 return len(messages) > 1 or not isinstance(facts[0], Stopped)
             case Recovered(name):
                 return name in shown
-            case Decided() | Drew():
+            case Decided():
                 return not is_server
             case _:
-                return not isinstance(fact, (Timed, Printed))
+                return not isinstance(fact, (Drew, Timed, Printed))
 
     return list(filter(is_told, facts)) or [fact for fact in facts if isinstance(fact, Changed)] or facts

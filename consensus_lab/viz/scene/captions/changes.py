@@ -1,6 +1,7 @@
 """Narrow the change of a field to the part that differs, such as the items that were added to a list."""
 
 from collections.abc import Sequence
+from operator import length_hint
 from typing import Literal, NamedTuple
 
 from consensus_lab.model.introspection.new_types import DICTS
@@ -8,7 +9,7 @@ from consensus_lab.model.notation import is_same
 from consensus_lab.model.values import Value
 from consensus_lab.model.values.node_ids import Hint
 from consensus_lab.model.values.ordering import sort_canonically
-from consensus_lab.viz.scene.printing.printer import MAX_ITEMS
+from consensus_lab.viz.scene.printing.printer import MAX_ITEMS, is_empty
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 MAX_KEYS = 3  # If more items of a dict or a list change, it is told whole.
@@ -29,10 +30,11 @@ def narrow_change(view_model: RunViewModel, owner: type, name: str, old: Value, 
     if (before is not old or after is not new) and is_same(before, after):
         return [Changed(name, "changes")]
     are_alike = type(before) is type(after) and view_model.printer.is_collection(after, hint)
-    if before is not None and (after is None or (are_alike and not after)):
+    if (after is None or (are_alike and not after)) and before is not None and not is_empty(before):
         return [Changed(name, "clears")]
     parts = _narrow_collection(name, before, after, hint or Hint()) if are_alike else []
-    return parts or [Changed(name, "shrinks" if are_alike and len(after) < len(before) else "sets", [(after, hint)])]
+    has_shrunk = are_alike and length_hint(after) < length_hint(before)
+    return parts or [Changed(name, "shrinks" if has_shrunk else "sets", [(after, hint)])]
 
 
 def _narrow_collection(name: str, old: Value, new: Value, hint: Hint) -> list[Changed]:

@@ -105,8 +105,11 @@ def _iter_results(view_model: RunViewModel, step: int, node: int, changed: dict[
             yield from narrow_change(view_model, cls, name, old, state.fields.get(name))
     known = len(view_model.get_state(step - 1, node).decisions) if step else 0
     yield from map(Decided, state.decisions[known:])
-    reaction = view_model.run.reaction(step) if step else view_model.run.list_starts()[node]
-    if sent := tuple((receiver, message) for receiver, message in reaction.sent if receiver != node):
+    run = view_model.run
+    envelopes = (
+        run.reaction(step).envelopes if step else [each.envelope for each in run.message_records if not each.sent]
+    )
+    if sent := tuple((each.receiver, each.message) for each in envelopes if each.sender == node != each.receiver):
         yield Sent(sent)
 
 

@@ -20,7 +20,7 @@ def narrate_moment(
     """Return the automatic caption of a moment at step `number`, which follows one at step `since`.
 
     `is_brief` asks for the story even in a counterexample. The last caption closes with the run's ending. It tells its
-    own step only if that is a fault, ends a counterexample or `is_news`, which by default it is if none was skipped.
+    own step only if that is a fault, ends a counterexample or `is_news`, which by default it is if it comes next.
     """
     steps = scene["steps"]
     is_full = _is_counterexample(scene) and not is_brief
@@ -36,7 +36,7 @@ def narrate_moment(
     has_failed = any(each["name"] == "Assertion" and each["violated"] == number for each in scene["properties"])
     if number < len(steps) or has_failed:  # The caption of a failure has the error, which is all that the ending says.
         return " ".join([*faults, *told, *step.get("verdicts", ())])
-    is_told = (not skipped if is_news is None else is_news) or is_full or step["kind"] in NODE_FAULTS
+    is_told = (since + 1 == number if is_news is None else is_news) or is_full or step["kind"] in NODE_FAULTS
     return " ".join([*faults, *(told if is_told else ()), *ending])
 
 

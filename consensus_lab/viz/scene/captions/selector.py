@@ -4,9 +4,9 @@ A short run pauses at every step, but consecutive steps that do nothing share a 
 a reader's fork of a protocol that has stories (see `brief`), where most steps only count a reply.
 
 A reader makes a move to see what comes of it. So each move starts a *part* of the run, which lasts until the next one,
-and a part is summarized on its own. Some steps are always moments: the move, the first few faults and the last, and any violation
-with what brought it about. After the move and after each of those faults, so are the first commit, the first and last
-election, and the first decision with the broadcast that led to it.
+and a part is summarized on its own. Some steps are always moments: the move, the first few faults and the last, and any
+violation with what brought it about. After the move and after each of those faults, so are the first commit, the first
+and last election, and the first decision with the broadcast that led to it.
 
 Any other step has to be *news*, and the first of its kind in the part. A counterexample starts like any other run and
 goes wrong late, so there it is the last of its kind among the `causes`. Nothing is added to reach a number: a crash
@@ -23,7 +23,7 @@ from consensus_lab.viz.scene.types import MessageRow, MomentRow, NodeState, Scen
 from consensus_lab.viz.scene.verdicts import list_told_verdicts
 
 MAX_SHORT_RUN = 40  # steps
-MAX_MOMENTS_IN_PART = 6  # unless more steps than that are essential; the ending comes on top
+MAX_MOMENTS_IN_PART = 6  # unless more steps than that are essential; an ordinary run counts its ending among them
 
 
 def choose_moments(scene: Scene, fork: int | None, discards: Mapping[int, Discard]) -> list[MomentRow]:
@@ -58,7 +58,9 @@ class _Summary:
         self._steps = dict(enumerate(scene["steps"], 1))
         self._majorities = _classify_majorities(scene)
         self._violation = 0 if is_fork else find_violating_step(scene)  # A fork is about its moves.
+        self._limit = MAX_MOMENTS_IN_PART if is_fork or self._violation else MAX_MOMENTS_IN_PART - 1
         self._causes = find_causes(scene) if self._violation else set()
+        self._opening = len(list(takewhile(lambda step: is_opening(scene, step), scene["steps"])))
         self._has_log = "logs" in scene
         self._is_for_deciding = any(verdict["name"] == "Termination" for verdict in list_told_verdicts(scene))
         self._sent: dict[int, list[MessageRow]] = {}  # by step
@@ -78,7 +80,7 @@ class _Summary:
         told = {self._classify(number) for number in chosen}
         for number in sorted(filter(self._is_news, part), key=self._rank):
             kind = self._classify(number)
-            if kind not in told and len(chosen) < MAX_MOMENTS_IN_PART:
+            if kind not in told and len(chosen) < self._limit:
                 told.add(kind)
                 chosen.add(number)
         # The reader has to see an entry in a log before it is discarded.
@@ -88,7 +90,7 @@ class _Summary:
     def _iter_essential_steps(self) -> Iterator[int]:
         """Yield the end of the opening proposals, the reader's moves, and the violations."""
         scene = self._scene
-        yield len(list(takewhile(lambda step: is_opening(scene, step), scene["steps"])))
+        yield self._opening
         yield from (number for number, step in self._steps.items() if "by" in step)
         yield from (verdict["violated"] or 0 for verdict in list_told_verdicts(scene) if not verdict.get("eventual"))
         if self._violation:
@@ -131,6 +133,8 @@ class _Summary:
     def _is_news(self, number: int) -> bool:
         """Return whether a step does more than count a reply, repeat a heartbeat or lose a message."""
         step = self._steps[number]
+        if number < self._opening:  # The moment that ends the opening tells it.
+            return False
         if number in self._majorities or number in self._discards or step["kind"] == "propose":
             return True
         if step["kind"] in ("drop", "duplicate", *NODE_FAULTS):  # The next caption tells a crash or a restart.

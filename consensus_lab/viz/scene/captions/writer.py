@@ -32,7 +32,14 @@ from consensus_lab.viz.scene.view_model import RunViewModel
 MAX_QUOTED_WORDS = 4  # in the ``caption`` of a message that a story quotes
 MAX_NAMED_FIELDS = 2  # of a message whose contents a story gives
 MAX_STARTS = 3  # that the first caption tells
-FIELD_NOUNS = {"decided": "its decision", "vote": "its vote", "voted_for": "its vote"}
+# How a story names some well-known fields, and says that they are set.
+FIELD_NOUNS = {"role": "its role", "vote": "its vote", "voted_for": "its vote", "current_term": "its term"}
+FIELD_VERBS = {
+    "role": ("becomes", "{}"),
+    "current_term": ("enters", "term {}"),
+    "voted_for": ("votes for", "{}"),
+    "commit_index": ("marks", "entry {} as committed"),
+}
 
 
 class Predicate(NamedTuple):
@@ -72,7 +79,9 @@ class Writer:
             return f"{trigger}. {self._name} {failure}." + (f" It {self.join(facts)}." if facts else "")
         if not facts:
             return f"{trigger}. {'It had no state to lose' if isinstance(event, Restart) else 'Nothing changes'}."
-        return f"{self.join(facts, trigger)}." if self._is_brief else f"{trigger}. It {self.join(facts)}."
+        if self._is_brief and not isinstance(event, Restart):
+            return f"{self.join(facts, trigger)}."
+        return f"{trigger}. It {self.join(facts)}."
 
     def tell_trigger(self) -> str:
         """Say what makes the node run, as in "B receives Vote red from A"."""
@@ -121,7 +130,8 @@ class Writer:
             case Stopped(is_rejected):
                 yield Predicate("rejects" if is_rejected else "ignores", "it" if self._is_brief else "the message")
             case Recovered(name, is_kept):
-                yield Predicate("remembers" if is_kept else "has forgotten", FIELD_NOUNS.get(name, name))
+                nouns = {"decided": "its decision"} | (FIELD_NOUNS if self._is_brief else {})
+                yield Predicate("remembers" if is_kept else "has forgotten", nouns.get(name, name))
             case Drew(value) | Decided(value):
                 yield Predicate("draws" if isinstance(fact, Drew) else "decides", self._view_model.format_value(value))
             case Changed():
@@ -135,18 +145,19 @@ class Writer:
 
     def _word_change(self, change: Changed) -> Predicate:
         name, action, values, key = change
-        write = self._view_model.printer.format
+        write = self._view_model.format_literal
         more = [f"{len(values) - MAX_ITEMS} more"] if len(values) > MAX_ITEMS else []
-        text = ", ".join([*(shorten(write(*value)) for value in values[:MAX_ITEMS]), *more])
-        path = f"{name}[{shorten(write(*key))}]" if key else name
+        text = ", ".join([*(write(*value) for value in values[:MAX_ITEMS]), *more])
+        path = f"{name}[{write(*key)}]" if key else name
         forms = {"clears": name, "changes": name, "adds": f"{text} to {name}", "removes": f"{text} from {name}"}
         return Predicate(action, forms.get(action, f"{path} to {text}"))
 
     def _word_outcome(self, change: Changed) -> Predicate | None:
-        """Say what the change of a role or a vote amounts to, or return None for any other."""
+        """Say what the change of a vote or a well-known field amounts to, or return None for any other."""
         held = self._view_model.get_appearance(self._step, self._node).held
-        if change.name == "role" and (role := self._view_model.get_role(self._step, self._node)):
-            return Predicate("becomes", role)
+        if change.name in FIELD_VERBS and change.action == "sets" and not change.key:
+            verb, form = FIELD_VERBS[change.name]
+            return Predicate(verb, form.format(self._view_model.format_literal(*change.values[0])))
         if held and held.field == change.name and change.name in VOTE_FIELDS:
             return Predicate(get_field_verbs(held.field).action, shorten(held.label))
         return None
@@ -160,8 +171,9 @@ class Writer:
         groups: dict[tuple[str, int], list[int]] = {}  # by label and number of copies
         for (label, receiver), batch in batches.items():
             groups.setdefault((label, len(batch) if len(set(batch)) < len(batch) else 1), []).append(receiver)
-        for (receivers, copies), run in groupby(groups, key=lambda key: (groups[key], key[1])):
-            labels = [label for label, _ in run]
+        # Single messages to the same nodes share a phrase.
+        for (receivers, _), run in groupby(groups, key=lambda key: (groups[key], key[1] > 1 and key)):
+            labels, (copies, *_) = zip(*run)
             times = {1: "", 2: " twice"}.get(copies, f" {copies} times")
             is_broadcast = len(receivers) == self._view_model.system.n - 1 > 1
             names = (

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 
 from consensus_lab.model.run import Run
 from consensus_lab.model.values import Value
-from consensus_lab.model.values.node_ids import NODE, Hint, read_hints
+from consensus_lab.model.values.node_ids import NODE, Hint, NodeName, read_hints
 from consensus_lab.viz.scene.node_steps import iter_node_steps
 from consensus_lab.viz.scene.printing.chips import NONE
 from consensus_lab.viz.scene.types import Chips
@@ -55,4 +55,4 @@ def _list_fields(cls: type) -> list[str]:
 
 def is_int_pair(value: Value) -> bool:
     """Return whether a value is a plain tuple of two integers."""
-    return type(value) is tuple and len(value) == 2 and all(type(part) is int for part in value)
+    return type(value) is tuple and len(value) == 2 and all(type(part) in (int, NodeName) for part in value)

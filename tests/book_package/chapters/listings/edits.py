@@ -38,7 +38,7 @@ ANSWERS = {
     ("Paxos", "self.broadcast(Decided(self.proposal))", "self.decide(self.proposal)"): (NO_PROGRESS, ""),
     ("Paxos", 'self.set_timer("retry", after=6)', "pass"): (TERMINATION, ""),
     ("Paxos", "self.promised[0] + 1", "1"): (NO_PROGRESS, ""),
-    ("Paxos", "    promised: tuple", "    promise: tuple"): ("Error on line", ""),
+    ("Paxos", "    promised: Ballot", "    promise: Ballot"): ("Error on line", ""),
     ("Paxos", "Accepted(self.ballot) if", "Accepted(_) if"): (AGREEMENT, ""),  # takes two retries
     ("TakesOver", "self.client_value = message.value", "pass"): ("VoteValidity is violated", ""),
     ("TakesOver", "after=6", "after=60"): (PASSED, ""),

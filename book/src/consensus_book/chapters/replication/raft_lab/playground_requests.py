@@ -80,6 +80,6 @@ def _narrate_failure(scene: Scene, variant: Variant) -> list[KeyMoment]:
         if step in variant.faulty_steps:
             text = variant.caption or narrate_moment(scene, since, step)
         else:
-            text = narrate_moment(scene, since, step, is_brief=True, is_news=True)
+            text = narrate_moment(scene, since, step, is_brief=True, is_news=False)
         moments.append({"k": step, "text": text})
     return moments

@@ -50,7 +50,7 @@ VARIANTS = {
         "A follower assumes that its entry at an index matches the leader's. A and B apply different entries.",
         faulty_steps=(13,),
         caption=(
-            "A hears from B: “I lead term 2; append this entry after entry 0 from term 0”. That entry is y, but A "
+            "A hears “I lead term 2; append this entry after entry 0 from term 0” from B. That entry is y, but A "
             "keeps its own x, and sets commit_index to 1. State machine safety is violated: at index 1, A applied x "
             "and B y."
         ),
