@@ -178,3 +178,11 @@ def test_crash_is_not_blamed_if_the_run_was_stuck_already():
     end = len(restarted["steps"])
     [caption] = list_captions(shown._replace(scene=restarted).fork(end, kind="crash", node=0), end)
     assert caption == "A crashes. Nothing more can happen, so nobody can decide."
+
+
+def test_chapter_s_own_paxos_tells_its_promise_and_its_new_ballot():
+    shown = read_figures("04_paxos")["Why Paxos is safe"]
+    scene = shown._replace(scene=shown.fork(20, kind="crash", node=3)).fork(21, kind="restart", node=3)
+    assert list_captions(scene, 21)[0].startswith("D restarts. It remembers promised and accepted")
+    scene = read_figures("04_paxos")["The two phases of Paxos"].fork(2, kind="timeout", node=2, name="retry")
+    assert "ballot to 2C" in list_captions(scene, 2)[0]

@@ -66,8 +66,9 @@ FIND_DEFECTS = """async (root, minFontSize) => {
             const line = { text, element, edges, left, right, top: top + height / 5, bottom: bottom - height / 5 };
             // A window on something longer, such as the code strip, may leave out whole lines.
             const isLeftOut = edges.some(edge => !isFrame(edge) && getOverlap(line, getBox(edge)) <= 0);
-            // An experiment's list of steps scrolls, so only its current step has to be wholly in view.
-            const list = element.closest(".cl-fig-outcome ~ .cl-moments ol")?.getBoundingClientRect();
+            // A long list of steps scrolls, as does an experiment's, so only its current step has to be in view.
+            const scrolling = ".cl-fig-outcome ~ .cl-moments ol, .cl-moments ol:has(> :nth-child(12))";
+            const list = element.closest(scrolling)?.getBoundingClientRect();
             const isAtEdge = list && (top < list.top || bottom > list.bottom);
             const isScrolledAway = isAtEdge && !element.closest("[aria-current]");
             if (width && !isLeftOut && !isScrolledAway) lines.push(line);

@@ -1,5 +1,6 @@
 """A link to a figure's step opens the chapter at that figure, with the same picture and caption."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -84,7 +85,16 @@ def test_link_to_a_fork_of_one_side_shows_both_as_they_were(show):
     seek(page, 2)
     crash(page, 0, side=1)
     seek(page, 1)
-    assert assert_link_round_trips(show, page, figure).startswith("#figure=right&step=2&fork=")
+    assert re.match(r"#figure=right&step=2&event=\d+&fork=", assert_link_round_trips(show, page, figure))
+
+
+@pytest.mark.parametrize("step", [1, 99])
+def test_link_to_an_automatic_moment_goes_by_its_event(show, step):
+    figure = Figure(simulate(VOTE, seed=1), "Vote")
+    page = show(figure, fragment=f"#figure=vote&step={step}&event={figure.steps[3]}", **REDUCED)
+    expect(page.locator(".cl-track input")).to_have_value("3")
+    page = show(figure, fragment="#figure=vote&step=99", **REDUCED)  # An earlier release wrote no event.
+    expect(page.locator(".cl-track input")).to_have_value(str(len(figure.steps) - 1))
 
 
 @pytest.mark.parametrize("sides", [[0], [0, 1]], ids=str)
@@ -181,7 +191,7 @@ def test_link_to_an_experiment_sets_its_sliders(new_page, site):
         seek(widget, 2)
 
     fragment = send_from_the_book(new_page, site, "01_consensus", "[data-widget=experiment]", move_sliders)
-    assert fragment == "figure=one-node-crashes&step=3&Node+to+crash=C&Crash+time=1"
+    assert fragment == "figure=one-node-crashes&step=3&event=2&Node+to+crash=C&Crash+time=1"
 
 
 @pytest.mark.parametrize(

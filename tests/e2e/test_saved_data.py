@@ -34,7 +34,7 @@ def test_saved_link_opens_its_whole_run_at_its_step(site: str, new_page: Callabl
     expect(fork.get_by_label("C: crashed")).to_be_in_viewport()
     copied = copy_link(page, "Copy link to this step", scope=figure)
     last_step = int(figure.locator(".cl-track input").get_attribute("max")) + 1
-    assert f"#figure=red-is-chosen&step={last_step}&fork=11&" in copied
+    assert f"#figure=red-is-chosen&step={last_step}&event={len(read_events(LINK))}&fork=11&" in copied
     assert read_events(copied) == read_events(LINK)
 
 

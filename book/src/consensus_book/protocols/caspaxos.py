@@ -29,7 +29,7 @@ from consensus_lab.model.values.snapshots import copy_value
 from consensus_lab.protocols import ExactlyOnce, RegisterMachine
 from consensus_lab.protocols.paxos import NO_BALLOT, Accepted, Ballot, Prepare
 from consensus_lab.protocols.replication.clients import Request
-from consensus_lab.protocols.replication.replicas import Server
+from consensus_lab.protocols.replication.replicas import Server, name_ballot
 from consensus_lab.protocols.state_machines import Entry, format_state
 
 
@@ -158,7 +158,7 @@ class Register(Server):
         """Show only the machine's own state in a value, without the sessions and the first command."""
         match name, value:
             case "accepted", (ballot, ((state, _), _)):
-                return ballot, state
+                return name_ballot((ballot, state))
             case (("value" | "proposal"), ((state, _), _)):
                 return state
             case "state", (state, _):

@@ -58,11 +58,13 @@ class _Summary:
         self._steps = dict(enumerate(scene["steps"], 1))
         self._majorities = _classify_majorities(scene)
         self._violation = 0 if is_fork else find_violating_step(scene)  # A fork is about its moves.
-        self._limit = MAX_MOMENTS_IN_PART if is_fork or self._violation else MAX_MOMENTS_IN_PART - 1
         self._causes = find_causes(scene) if self._violation else set()
         self._opening = len(list(takewhile(lambda step: is_opening(scene, step), scene["steps"])))
         self._has_log = "logs" in scene
         self._is_for_deciding = any(verdict["name"] == "Termination" for verdict in list_told_verdicts(scene))
+        self._limit = MAX_MOMENTS_IN_PART if is_fork or self._violation else MAX_MOMENTS_IN_PART - 1
+        if not (self._has_log or self._is_for_deciding):  # It has no outcome that would sum up its other steps.
+            self._limit *= 2
         self._sent: dict[int, list[MessageRow]] = {}  # by step
         for message in scene["messages"]:
             self._sent.setdefault(message.sent, []).append(message)
@@ -193,7 +195,7 @@ class _Summary:
         if not self._has_log and "mark" in step and self._is_for_deciding:
             return step["mark"], after["value"], self._majorities.get(number)
         message = self._get_message(number)
-        subject = message.label if message else step.get("name", step.get("value"))
+        subject = message.label if message else step.get("name", self._is_for_deciding and step.get("value"))
         sent = frozenset(each.label for each in self._sent.get(number, ()))
         fields = () if self._is_for_deciding or self._has_log or after is before else after["fields"]
         return step["kind"], subject, step.get("stopped"), sent, tuple(field.name for field in fields)

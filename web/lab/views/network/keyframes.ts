@@ -124,10 +124,12 @@ class KeyframeBuilder {
   #listWaiting() {
     const { k, focus: narratedFocus } = this.#stop;
     if (this.#context.isGame) return [];
-    if (!narratedFocus) return listLatestInFlight(this.#context.run, k);
-    // Narration shows only what it names, but then keeps it in view until it arrives.
+    // Narration shows only what it names. A message that is in view stays there until it arrives.
     const shownBefore = [...(this.#setting.previous?.keys() ?? [])];
-    return shownBefore.filter((message) => isInFlight(message, k));
+    const kept = shownBefore.filter((message) => isInFlight(message, k));
+    if (narratedFocus) return kept;
+    const awaited = kept.filter(({ fate }) => fate === "deliver");
+    return [...new Set([...listLatestInFlight(this.#context.run, k), ...awaited])];
   }
 
   #listShown() {

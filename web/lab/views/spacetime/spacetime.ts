@@ -37,6 +37,7 @@ export class SpacetimeView implements View {
   readonly panRange: number;
   readonly #context: Context;
   readonly #layout: Layout;
+  readonly #lookahead: number;
   readonly #findItems: (first: number, last: number) => Item[];
   /** These slide with the window. */
   readonly #layers = { lifelines: g(), timers: g(), arrows: g(), marks: g(), labels: g() };
@@ -60,6 +61,10 @@ export class SpacetimeView implements View {
     this.#context = context;
     this.#layout = layout;
     this.panRange = Math.max(Math.round(layout.length - (right - left)), 0);
+    // Leave room for the notes of the current step.
+    const notes = layout.labels.filter(({ messages, step }) => step && !messages.length);
+    const reach = notes.map(({ box, step }) => box.x + box.width - layout.xs[step]);
+    this.#lookahead = reach.reduce((a, b) => Math.max(a, b), LOOKAHEAD);
     this.#findItems = createSpanIndex(listItems(context, layout), context.run.stepCount);
     this.#veil = svg("rect.veil", attrs({ y: MARGIN, width, height: height - MARGIN }));
     this.#cursor = g(
@@ -88,7 +93,7 @@ export class SpacetimeView implements View {
     const { left, right, toX } = this.#layout;
     const { isSparse, isDetailed } = this.#context;
     const half = (right - left) / 2;
-    const ahead = isSparse || isDetailed ? half : Math.min(LOOKAHEAD, half);
+    const ahead = isSparse || isDetailed ? half : Math.min(this.#lookahead, half);
     return clamp(toX(u) + ahead - 2 * half, 0, this.panRange);
   }
 
