@@ -1,6 +1,8 @@
 """The playground: templates, infinite state spaces, and proposals other than those that the reader chose."""
 
+import json
 import re
+from importlib.resources import files
 
 import pytest
 
@@ -14,6 +16,7 @@ from consensus_book.grading.playground import (
     read_template,
 )
 from consensus_book.printed import read_printed
+from consensus_book.worker import handle_request_json
 from consensus_lab import Message, Node
 from consensus_lab.widgets.payloads import get_main_scene
 from tests.book_package.grading.answers import check_code
@@ -221,3 +224,11 @@ def test_downloaded_file_checks_the_protocol_that_is_defined_last():
         namespace = {"__name__": "__main__"}
         exec(code + ending, namespace)
         assert check_playground(namespace, {}).passed == is_right
+
+
+def test_each_counterexample_opens_at_the_step_that_breaks_its_own_property():
+    code = files("consensus_book.grading").joinpath("templates/first_heard.py").read_text(encoding="utf-8")
+    request = {"type": "check", "exercise": "playground", "code": code, "system": {"n": 3}}
+    request["property"] = 'never(lambda c: c[0].decided == "red")'
+    entries = json.loads(handle_request_json(json.dumps(request)))["check"]["stage"]["entries"]
+    assert [entry["step"] for entry in entries] == [1, 2] and entries[1]["title"] == "Agreement is violated"

@@ -52,8 +52,12 @@ def _narrow_collection(name: str, old: Value, new: Value, hint: Hint) -> list[Ch
         parts = [Changed(name, "sets", [(new[key], hint.get_value(key))], (key, hint.items)) for key in keys]
         return parts if len(parts) == 1 or len(parts) <= min(MAX_KEYS, len(new) - 1) else []
     old, new = list(old), list(new)
-    if len(old) < len(new) and not _differ(old, new[: len(old)]):
-        return [Changed(name, "adds", [(new[i], hint.get_item(i)) for i in range(len(old), len(new))])]
+    if (growth := len(new) - len(old)) > 0:
+        # Most lists grow at the end, and a sorted one anywhere.
+        is_appended = not _differ(old, new[: len(old)])
+        start = len(old) if is_appended else next((i for i, item in enumerate(old) if _differ(item, new[i])), 0)
+        if not _differ(old[start:], new[start + growth :]):
+            return [Changed(name, "adds", [(new[i], hint.get_item(i)) for i in range(start, start + growth)])]
     if len(old) == len(new) > MAX_ITEMS:
         indices = [i for i in range(len(new)) if _differ(old[i], new[i])]
         if len(indices) <= MAX_KEYS:

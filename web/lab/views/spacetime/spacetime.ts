@@ -63,7 +63,7 @@ export class SpacetimeView implements View {
     this.panRange = Math.max(Math.round(layout.length - (right - left)), 0);
     // Leave room for the notes of the current step.
     const notes = layout.labels.filter(({ messages, step }) => step && !messages.length);
-    const reach = notes.map(({ box, step }) => box.x + box.width - layout.xs[step]);
+    const reach = notes.map(({ box, step }) => box.x + box.width / 2 - layout.xs[step]);
     this.#lookahead = reach.reduce((a, b) => Math.max(a, b), LOOKAHEAD);
     this.#findItems = createSpanIndex(listItems(context, layout), context.run.stepCount);
     this.#veil = svg("rect.veil", attrs({ y: MARGIN, width, height: height - MARGIN }));
