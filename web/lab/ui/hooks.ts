@@ -40,7 +40,10 @@ export function useSize<E extends HTMLElement = HTMLDivElement>() {
     }
     measure();
     // Rendering may resize the element, which an observer's own callback must not do.
-    const observer = new ResizeObserver(() => requestAnimationFrame(measure));
+    // Paper gets the screen's layout, scaled to fit.
+    const observer = new ResizeObserver(
+      () => matchMedia("print").matches || requestAnimationFrame(measure),
+    );
     observer.observe(element);
     return () => observer.disconnect();
   }, []);
