@@ -126,7 +126,7 @@ def test_agreement_compares_containers_as_python_does(first, second, wrap):
         ({1}, frozenset("1"), 'A decided {1}, B decided {"1"}'),
         ({1}, frozenset({True}), "A decided {1} (set[int]), B decided {True} (set[bool])"),
         ({"a": [1]}, {"a": [1.0]}, "(dict[str, list[int]]), B decided {a: [1.0]} (dict[str, list[float]])"),
-        (Note(1), Note("1"), 'B decided Note(value="1")'),
+        (Note(1), Note("1"), 'B decided Note "1"'),
     ],
 )
 def test_agreement_names_the_types_of_values_that_look_alike(first, second, expected):
