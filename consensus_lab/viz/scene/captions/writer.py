@@ -33,7 +33,13 @@ MAX_QUOTED_WORDS = 4  # in the ``caption`` of a message that a story quotes
 MAX_NAMED_FIELDS = 2  # of a message whose contents a story gives
 MAX_STARTS = 3  # that the first caption tells
 # How a story names some well-known fields, and says that they are set.
-FIELD_NOUNS = {"role": "its role", "vote": "its vote", "voted_for": "its vote", "current_term": "its term"}
+FIELD_NOUNS = {
+    "role": "its role",
+    "vote": "its vote",
+    "voted_for": "its vote",
+    "current_term": "its term",
+    "commit_index": "its commit index",
+}
 FIELD_VERBS = {
     "role": ("becomes", "{}"),
     "current_term": ("enters", "term {}"),
