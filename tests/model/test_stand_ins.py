@@ -4,6 +4,7 @@ import marshal
 import pickle
 from collections import defaultdict
 from copy import copy, deepcopy
+from dataclasses import dataclass, field
 from functools import cached_property, singledispatch
 from marshal import dumps
 
@@ -12,7 +13,7 @@ import yaml
 from hypothesis import given
 from hypothesis import strategies as st
 
-from consensus_lab import Node, System, always, simulate
+from consensus_lab import Agreement, Node, System, always, explore, fuzz, simulate
 from consensus_lab.model.values import new_sets
 from consensus_lab.model.values.ordering import Trial
 from tests.model.plurality import Vote, check, count_with, is_exactly, most_common
@@ -144,3 +145,87 @@ def test_emptying_a_set_looks_at_all_of_it_only_once(monkeypatch, convert):
         items.remove(next(iter(items)))
         items.pop()
     assert len(calls) <= 2
+
+
+@dataclass(frozen=True)
+class Entry:
+    key: str
+    note: object = field(default=None, compare=False)
+
+
+def replace_each_item(votes):
+    entries = set(Entry(vote, 0) for vote in votes)
+    for entry in list(entries):
+        entries.remove(entry)
+        entries.add(Entry(entry.key, 1))
+    return [entry.note for entry in entries] == [1, 1] and entries.pop().note == 1
+
+
+def sort_records_that_refer_to_each_other(votes):
+    entries = [Entry(vote, []) for vote in votes]
+    for entry in entries:
+        entry.note.extend(entries)
+    return sorted(entry.key for entry in set(entries)) == sorted(entry.key for entry in frozenset(entries))
+
+
+@pytest.mark.parametrize("is_right", [
+    replace_each_item,
+    sort_records_that_refer_to_each_other,
+    lambda votes: not hasattr(set(votes), "__dict__") and not hasattr(frozenset(votes), "__dict__"),
+    lambda votes: not hasattr(Vote(frozenset(votes)).value, "__dict__"),
+    lambda votes: pickle.loads(pickle.dumps(defaultdict(set, a=set(votes))))["b"] == set(),
+    lambda votes: type(votes) is list and isinstance(set, type) and type(set) == type(list),  # noqa: E721
+])  # fmt: skip
+def test_set_behaves_as_in_python(is_right):
+    assert simulate(count_with(is_right)).decisions == {0: True, 1: True}
+
+
+@pytest.mark.parametrize("size", [5, 40])
+def test_part_of_a_set_has_the_order_of_its_own_items(size):
+    entries = [Entry(f"{number:02}") for number in range(size)]
+    whole = new_sets.adopt(set(entries))
+    for entry in *entries, Entry("new"):
+        assert list(whole ^ {entry}) == sorted({*entries} ^ {entry}, key=lambda each: each.key)
+
+
+def assert_on_types(votes):
+    assert type(votes) is list and isinstance(set(votes), (set, frozenset))
+    assert votes[0] is not None
+    return set(votes).pop()
+
+
+def import_an_installed_package(votes):
+    import networkx
+
+    return networkx.__name__ and set(votes).pop()
+
+
+@pytest.mark.parametrize("pick", [
+    assert_on_types,
+    import_an_installed_package,
+    lambda votes: type(votes) is list and not defaultdict(set) and set(votes).pop(),
+    lambda votes: votes.__class__ is list and isinstance({*votes}, set) and set(votes).pop(),
+    lambda votes: type(votes[0]) is type(votes[1]) and type(votes) in (list, set) and set(votes).pop(),
+    lambda votes: list(map(type, votes)) and set(votes).pop(),
+])  # fmt: skip
+def test_unrelated_line_leaves_the_check_for_ties_on(pick):
+    report = explore(count_with(pick), properties=[Agreement()]).results
+    assert "broke a tie" in report["Agreement"].reason and not report.notes
+
+
+COLORS = {"red", "blue"}
+NAMES = list(COLORS)
+
+
+@pytest.mark.parametrize(("pick", "reason"), [
+    (lambda votes: type(votes) is not set and min(set(votes)), "tests `is set`"),
+    (lambda votes: is_exactly(set(votes), set) and min(votes), "passes set as a value"),
+    (lambda votes: dumps(set(votes)) and min(votes), "uses marshal"),
+    (lambda votes: ask_a_module_that_is_imported_late(votes) and min(votes), "imports tests inside a function"),
+    (lambda votes: [color for color in COLORS] == NAMES, "Only one order of the set COLORS"),  # noqa: C416
+    (lambda votes: sum(len(color) for color in COLORS), "Only one order of the set COLORS"),
+])  # fmt: skip
+def test_report_says_why_a_tie_may_hide(pick, reason):
+    system = count_with(pick)
+    for result in explore(system, properties=[Agreement()]), fuzz(system, schedules=2, properties=[Agreement()]):
+        assert reason in str(result.results) and result.results.status != "violated"

@@ -5,41 +5,51 @@
 - `type` returns the built-in class for one of our subclasses, so that ``type(self.votes) is dict``.
 
 Python and its libraries test for the exact classes, so those three are replaced only in the globals of the user's
-modules. A stand-in equals its original, and only ``is`` tells them apart. So code that may ask that gets the original.
+modules. A stand-in equals its original, and only ``is`` tells them apart. So code that may ask that gets the original,
+and its report says so.
 """
 
 # This module inspects arbitrary values, whose types are unknown.
 # pyright: reportUnknownArgumentType=false, reportUnknownMemberType=false, reportUnknownVariableType=false
 
 import builtins
+import copyreg
 import operator
 import sys
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from functools import partial
-from types import BuiltinFunctionType, FrameType, FunctionType, ModuleType
+from types import BuiltinFunctionType, CodeType, FrameType, FunctionType, ModuleType
 from typing import Any
 
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.introspection.source import (
     find_next_operation,
+    is_installed,
     list_globals,
     list_identity_tests,
     list_imported_packages,
     list_keyed_calls,
+    list_looped_names,
+    list_names,
     list_strings,
     list_uncalled_globals,
     read_global,
+    undo_assertion_rewriting,
 )
-from consensus_lab.model.messages import ENVELOPE_HINT, Envelope
+from consensus_lab.model.introspection.type_tests import may_test_identity
+from consensus_lab.model.messages import ENVELOPE_HINT, Envelope, Message
 from consensus_lab.model.values.new_sets import NewFrozenSet, NewSet, adopt, with_adopted_result
 from consensus_lab.model.values.ordering import METHODS_THAT_RETURN_A_SET, SortedFrozenSet, SortedSet
 from consensus_lab.model.values.snapshots import BUILT_IN_DICTS
+from consensus_lab.model.values.text import join_words
 
 ORIGINALS: dict[str, Any] = {"max": max, "min": min, "sorted": sorted}
 BUILT_IN_CLASSES = BUILT_IN_DICTS | {NewSet: set, SortedSet: set, NewFrozenSet: frozenset, SortedFrozenSet: frozenset}
 NAMING_OPERATIONS = ("LOAD_ATTR", "CONVERT_VALUE", "FORMAT_SIMPLE")  # as in ``type(x).__name__`` and ``f"{type(x)}"``
-SERIALIZERS = frozenset({"marshal", "yaml"})  # They reject a subclass of `set`.
+SERIALIZERS = frozenset({"jsonpickle", "marshal", "ruamel", "yaml"})  # They reject a subclass of `set`.
+SETS = "set", "frozenset"
+CONTAINERS = frozenset({"list", "tuple", "dict", *SETS})
 
 _active_calls = 0  # how many calls need the functions' stand-ins now, in all threads
 _active_globals: dict[tuple[int, str], int] = defaultdict(int)  # the same for each class, by namespace and name
@@ -113,11 +123,23 @@ def _create_stand_in(original: type) -> type:
 
 FUNCTIONS = {name: _FunctionStandIn(original) for name, original in ORIGINALS.items()}
 CLASSES = {original.__name__: _create_stand_in(original) for original in (set, frozenset, type)}
+BUILT_IN_CLASSES[_ClassStandIn] = type
+copyreg.pickle(_ClassStandIn, lambda stand_in: (operator.getitem, ([stand_in.__base__], 0)))  # as its original
 
 
-def make_caller(functions: Collection[FunctionType]) -> Callable[..., Any]:
-    """Return a function like `operator.call`, which provides the stand-ins that `functions` need during the call."""
-    names = _choose_names(functions)
+def make_caller(
+    functions: Collection[FunctionType], objects: Iterable[tuple[str, Any]] = ()
+) -> tuple[Callable[..., Any], list[str]]:
+    """Return a function like `operator.call`, which provides the stand-ins that `functions` need during the call.
+
+    Also return a note on each way in which a tie can go unnoticed. `objects` are what the code can reach, by name.
+    """
+    names, notes = _choose_names(functions)
+    looped = {name for function in functions for name in list_looped_names(function.__code__)}
+    for name, value in objects:
+        if name.rpartition(".")[2] in looped and type(value) in (set, frozenset) and len(value) > 1:
+            if adopt(value) is not value:
+                notes.append(f"Only one order of the set {name} is checked, so a tie may hide; loop over sorted(...)")
     places = {}
     for function in functions:
         for name in names.intersection(CLASSES, list_globals(function.__code__)):
@@ -127,25 +149,44 @@ def make_caller(functions: Collection[FunctionType]) -> Callable[..., Any]:
         call = partial(_call_with_global, namespace, name, call)
     if stand_ins := {name: FUNCTIONS[name] for name in names.intersection(FUNCTIONS)}:
         call = partial(_call_with_builtins, stand_ins, call)
-    return call
+    return call, notes
 
 
-def _choose_names(functions: Collection[FunctionType]) -> set[str]:
-    """Return the names that some code uses, and can't tell from their stand-ins."""
-    codes = [function.__code__ for function in functions]
+def _choose_names(functions: Collection[FunctionType]) -> tuple[set[str], list[str]]:
+    """Return the names that some code uses and can't tell from their stand-ins, and a note on why any others don't."""
+    codes = [undo_assertion_rewriting(function.__code__) for function in functions]
     names = {name for code in codes for name in list_keyed_calls(code) if name in FUNCTIONS}
     names |= {name for code in codes for name in list_globals(code) if name in CLASSES}
-    if not names:
-        return names
+    notes: list[str] = []
+    for excluded, reason in _iter_exclusions(functions, codes, names) if names else ():
+        if lost := sorted(names.intersection(excluded) - {"type"}):
+            calls = join_words(f"{name}(...)" for name in lost)
+            notes.append(f"Ties in {calls} aren't checked, because the code {reason}")
+        names = names.difference(excluded)
+    return names, notes
+
+
+def _iter_exclusions(
+    functions: Collection[FunctionType], codes: list[CodeType], names: set[str]
+) -> Iterator[tuple[Iterable[str], str]]:
+    """Yield the names whose stand-ins some code might notice, with the reason and its fix."""
     imported = {package for code in codes for package in list_imported_packages(code)}
-    unscanned = imported - sys.stdlib_module_names - {"consensus_lab", "consensus_book"}
-    if unscanned or SERIALIZERS & {*imported, *_iter_used_packages(functions)}:
-        names -= {"set", "frozenset"}  # The scan can't reach that code, which may test for the exact class.
-    if "type" in names or any("__class__" in code.co_names for code in codes):
-        # A class that is passed as a value may end up in ``type(x) is kind``. The real `type` would reveal the others.
+    for package in sorted(SERIALIZERS & {*imported, *_iter_used_packages(functions)}):
+        yield SETS, f"uses {package}, which accepts only Python's own sets; sort each set before picking from it"
+    for package in sorted(imported - sys.stdlib_module_names - {"consensus_lab", "consensus_book"}):
+        if not is_installed(package):  # The scan can't reach that code, which may test for the exact class.
+            yield SETS, f"imports {package or 'a module'} inside a function; import it at the top of the file"
+    tested = {name for code in codes for name in list_identity_tests(code)}
+    for name in sorted(tested & names):  # The real `type` would reveal the other classes.
+        yield CLASSES if name == "type" else [name], f"tests `is {name}`; use isinstance or =="
+    attributes = {name for code in codes for name in list_names(code)}
+    if "type" in names or "__class__" in attributes:
+        # A class that is passed as a value may end up in ``type(x) is kind``.
         passed = {name for code in codes for name in list_uncalled_globals(code) if name in CLASSES}
-        names -= CLASSES.keys() if "type" in passed else passed
-    return names - {name for code in codes for name in list_identity_tests(code)}
+        classes = [set, frozenset, type]
+        if passed and ({"is_", "is_not"} & attributes or any(may_test_identity(each, classes) for each in functions)):
+            reason = f"passes {min(passed)} as a value and may compare it with `is`; use isinstance or =="
+            yield CLASSES if "type" in passed else passed, reason
 
 
 def _iter_used_packages(functions: Collection[FunctionType]) -> Iterator[str]:
@@ -195,6 +236,13 @@ def _reject_envelope_test(envelope: Envelope, caller: FrameType) -> None:
     if find_next_operation(code, caller.f_lasti) in NAMING_OPERATIONS:
         is_mistake = type(envelope.message).__name__ in list_strings(code) and "message" not in code.co_names
     else:
-        is_mistake = Envelope.__name__ not in code.co_names
+        # Code that handles any value, such as a recursive count, asks whether it is a container.
+        passed = list_uncalled_globals(undo_assertion_rewriting(code))
+        values: list[Any] = [caller.f_globals.get(name) for name in passed]
+        values += [item for value in values if type(value) in (tuple, list, set, frozenset, dict) for item in value]
+        classes = [value for value in values if isinstance(value, type)]
+        names_container = not CONTAINERS.isdisjoint([*passed, *(cls.__name__ for cls in classes)])
+        is_generic = names_container and not any(issubclass(cls, Message) for cls in classes)
+        is_mistake = not is_generic and Envelope.__name__ not in code.co_names
     if is_mistake:
         raise ProtocolError(f"the type of an envelope is never that of its message; {ENVELOPE_HINT}")

@@ -54,11 +54,14 @@ class CapturedOutput(list[str]):
         return self
 
     def __exit__(self, *_: object) -> None:
+        """Stop capturing. Ctrl-C can cut this short, so it is safe to call again."""
+        thread = get_ident()
         with _lock:
-            if self._outer is None:
-                del _buffers[get_ident()]
-            else:
-                _buffers[get_ident()] = self._outer
+            if _buffers.get(thread) is self:
+                if self._outer is None:
+                    del _buffers[thread]
+                else:
+                    _buffers[thread] = self._outer
             if not _buffers and isinstance(sys.stdout, _CapturingStream):
                 sys.stdout = sys.stdout.original
 

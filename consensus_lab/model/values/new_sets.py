@@ -1,21 +1,42 @@
 """Order a set that a user's code has just built as real processes might, but the same way in every run.
 
-A set of strings iterates differently in each process. So real nodes can break the tie in ``max(set(votes),
-key=votes.count)`` differently, or get different items from ``set(votes).pop()``. Nodes that share a process would all
-agree, and which item wins would change from one process to the next.
+This protocol has a bug. The vote is tied, so the winner is whichever item the set yields first:
 
-A `NewSet` therefore iterates sorted, or in reverse if the current `Trial` says so, as it does at a node with an odd ID.
-It also tells the trial, so that the caller can find out whether the order mattered. A set of numbers has the same order
-in every process, so it keeps that. `consensus_lab.model.engine.stand_ins` is how a user's code comes to build these.
+>>> __name__ = "__main__"  # as in a user's program
+>>> from consensus_lab import Node, System, simulate
+>>> class Counter(Node):
+...     votes = ("red", "blue")
+...     def start(self):
+...         self.decide(max(set(self.votes), key=self.votes.count))
+...     def receive(self, sender, message):
+...         pass
+>>> simulate(System(Counter, 2)).decisions
+{0: 'blue', 1: 'red'}
 
-The sets in fields and messages need none of this, because they iterate in sorted order even in a real cluster.
+Sorting the set first fixes it:
+
+>>> class Sorter(Counter):
+...     def start(self):
+...         self.decide(max(sorted(set(self.votes)), key=self.votes.count))
+>>> simulate(System(Sorter, 2)).decisions
+{0: 'blue', 1: 'blue'}
+
+A set of strings iterates differently in each process, so real nodes can disagree like that. Nodes that share a process
+would all agree, and hide the bug. A `NewSet` therefore iterates sorted, or in reverse if the current `Trial` says so,
+as it does at a node with an odd ID. It also tells the trial, so that the caller can find out whether the order
+mattered. A set of numbers has the same order in every process, so it keeps that.
+`consensus_lab.model.engine.stand_ins` is how a user's code comes to build these.
+
+A set that a step reads from a field or a message needs none of this, because it iterates sorted even in a real cluster.
+A global set keeps Python's order, because its module may have built a list or a table in that order.
 """
 
 # This module inspects arbitrary values, whose types are unknown.
 # pyright: reportUnknownArgumentType=false, reportUnknownMemberType=false, reportUnknownVariableType=false
 
 import sys
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
+from contextlib import suppress
 from dataclasses import fields, is_dataclass
 from datetime import date, time
 from enum import Enum
@@ -35,15 +56,19 @@ from consensus_lab.model.values.ordering import (
 from consensus_lab.model.values.snapshots import MessageBase
 
 NUMBERS = frozenset({int, bool, float})
+MIN_REMEMBERED = 16  # items; fewer are quicker to sort again
+
+_remembered: list[Value] = []  # the items of the latest large sets, sorted
 
 
 class NewFrozenSet(SortedFrozenSet):
     """A frozenset that iterates in the order of the current trial, as do the results of its operators."""
 
+    __slots__ = ()
     __class__: Any = frozenset  # pyright: ignore[reportIncompatibleMethodOverride]
 
     def __iter__(self) -> Iterator[Any]:
-        items = list(super().__iter__())
+        items = self._order = getattr(self, "_order", None) or _sort(frozenset.__iter__(self), False)
         return reversed(items) if len(items) > 1 and _is_reversed() else iter(items)
 
     def __repr__(self) -> str:
@@ -59,10 +84,14 @@ class NewSet(SortedSet):
     It remembers its order, so that taking out one item at a time doesn't sort the rest each time.
     """
 
+    __slots__ = "_stack", "_was_reversed", "_keeps_own_order"  # A built-in set has no ``__dict__`` either.
     __class__: Any = set  # pyright: ignore[reportIncompatibleMethodOverride]
-    _stack: list[Any] | None = None  # the order, from last to first; some items may have been removed since
-    _was_reversed = False  # when that was made
-    _keeps_own_order = False  # as a set of numbers does
+
+    def __init__(self, items: Iterable[Any] = ()) -> None:
+        super().__init__(items)
+        self._stack: list[Any] | None = None  # the order, from last to first; some items may have been removed since
+        self._was_reversed = False  # when that was made
+        self._keeps_own_order = False  # as a set of numbers does
 
     def __iter__(self) -> Iterator[Any]:
         return self._iter_in_order() if self._is_varying() else set.__iter__(self)
@@ -86,16 +115,42 @@ class NewSet(SortedSet):
         stack = self._stack if self._stack and is_reversed == self._was_reversed else []
         while stack and stack[-1] not in self:
             stack.pop()
-        stack = self._stack = stack or _sort(set(self), not is_reversed)
+        is_fresh = not stack
+        stack = self._stack = stack or _sort(set.__iter__(self), not is_reversed)
         self._was_reversed = is_reversed
-        for item in self._iter_present(stack, is_reversed):
+        count = 0
+        for item in filter(self.__contains__, reversed(stack)):
+            yield item if is_fresh or type(item) is str else _find_equal(self, item)
+            count += 1
+            if len(self) != size:
+                raise RuntimeError("Set changed size during iteration")
+        for item in _sort(set(self).difference(stack), is_reversed) if count < size else ():
             yield item
             if len(self) != size:
                 raise RuntimeError("Set changed size during iteration")
 
-    def _iter_present(self, stack: list[Any], is_reversed: bool) -> Iterator[Any]:
-        yield from filter(self.__contains__, reversed(stack))
-        yield from _sort(set(self).difference(stack), is_reversed)
+
+class _Probe:
+    """A key that a set takes for an `item`, and that keeps whichever equal object the set compares it with."""
+
+    def __init__(self, item: Value) -> None:
+        self.item = item
+
+    def __hash__(self) -> int:
+        return hash(self.item)
+
+    def __eq__(self, other: object) -> bool:
+        if is_equal := other is self.item or other == self.item:
+            self.item = other
+        return is_equal
+
+
+def _find_equal(items: set[Any], item: Value) -> Value:
+    """Return the member of a set that equals an item. It is another object if the item has been replaced."""
+    probe = _Probe(item)
+    with suppress(AttributeError, TypeError):  # A user's ``__eq__`` may expect its own class.
+        items.__contains__(probe)
+    return probe.item
 
 
 def adopt(value: Any) -> Any:
@@ -127,8 +182,34 @@ for _cls, _built_in in (NewSet, set), (NewFrozenSet, frozenset):
 
 
 def _sort(values: Iterable[Value], is_reversed: bool) -> list[Value]:
-    items = sort_canonically(values)
-    return items[::-1] if is_reversed else items
+    """Sort the items of a set. A large one is often a part of the last, as in ``items - {item}``, and has its order."""
+    global _remembered
+    items = list(values)
+    if len(items) < MIN_REMEMBERED or type(items[0]) is str:
+        ordered = _sort_anew(items)
+    else:
+        known, ids = _remembered, set(map(id, items))
+        ordered = [item for item in known if id(item) in ids]
+        if len(ordered) < len(items):
+            others = [item for item in known if id(item) not in ids] if 2 * len(ordered) > len(known) else []
+            known = _remembered = _sort_anew(items + others)
+            ordered = [item for item in known if id(item) in ids]
+    return ordered[::-1] if is_reversed else ordered
+
+
+def _sort_anew(items: list[Value]) -> list[Value]:
+    try:
+        return sort_canonically(items)
+    except RecursionError:  # The items refer to one another, in fields that they don't hash.
+        return sorted(items, key=_make_hashed_key)
+
+
+def _make_hashed_key(value: Value) -> tuple[Any, ...]:
+    """Return a sort key for only those parts of a value that its hash depends on."""
+    if (parts := _list_hashed_parts(value)) is None:
+        return type(value).__name__, () if type(value).__hash__ is object.__hash__ else (repr(value),), []
+    keys = list(map(_make_hashed_key, parts))
+    return type(value).__name__, (), sorted(keys) if isinstance(value, (frozenset, FrozenDict)) else keys
 
 
 def _is_reversed() -> bool:
@@ -159,17 +240,23 @@ def _has_varying_item(values: Iterable[Value]) -> bool:
 def _has_varying_hash(value: Value) -> bool:
     """Return whether a value's hash is known to differ between processes, as that of a number doesn't."""
     cls = type(value)
-    method = cls.__hash__
-    if method in (str.__hash__, bytes.__hash__, Enum.__hash__):
+    if cls.__hash__ in (str.__hash__, bytes.__hash__, Enum.__hash__):
         return True
     if issubclass(cls, (MessageBase, type, date, time, Sentinel)):
         return True
+    return _has_varying_item(_list_hashed_parts(value) or ())
+
+
+def _list_hashed_parts(value: Value) -> Collection[Value] | None:
+    """Return the parts from which a standard container or a dataclass computes its hash, or None for another value."""
+    cls = type(value)
+    method = cls.__hash__
     if issubclass(cls, FrozenDict):
-        return _has_varying_item(FrozenDict.items(value))
+        return FrozenDict.items(value)
     if method is tuple.__hash__:
-        return _has_varying_item(value)
+        return value
     if method is frozenset.__hash__:
-        return _has_varying_item(frozenset(value))
+        return frozenset(value)
     if is_dataclass(cls) and type(method) is FunctionType and is_written_by_dataclass(method.__code__):
-        return _has_varying_item([getattr(value, field.name) for field in fields(cls) if field.compare])
-    return False
+        return [getattr(value, field.name) for field in fields(cls) if field.compare]
+    return None

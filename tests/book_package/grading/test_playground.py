@@ -6,7 +6,7 @@ from importlib.resources import files
 
 import pytest
 
-from consensus_book.exercises import check_playground
+from consensus_book.exercises import CATALOG, check_playground
 from consensus_book.grading.playground import (
     SETTINGS,
     TEMPLATE_SETTINGS,
@@ -232,3 +232,13 @@ def test_each_counterexample_opens_at_the_step_that_breaks_its_own_property():
     request["property"] = 'never(lambda c: c[0].decided == "red")'
     entries = json.loads(handle_request_json(json.dumps(request)))["check"]["stage"]["entries"]
     assert [entry["step"] for entry in entries] == [1, 2] and entries[1]["title"] == "Agreement is violated"
+
+
+@pytest.mark.parametrize("exercise", ["playground", "single_coordinator"])
+def test_check_says_once_why_it_does_not_look_for_ties(exercise):
+    code = read_template("coordinator") if exercise == "playground" else CATALOG[exercise].solution.split("```")[1]
+    code = code.removeprefix("python")
+    code = code.replace(
+        "def propose(self, value):", "def propose(self, value):\n        assert set(self.nodes) is not set"
+    )
+    assert sum("tests `is set`" in text for _, text in check_code(code, exercise)["lines"]) == 1
