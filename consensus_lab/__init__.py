@@ -2,7 +2,6 @@
 
 from importlib import import_module
 
-from consensus_lab.cell_progress import watch_cells
 from consensus_lab.checker.exhaustive.explore import explore
 from consensus_lab.checker.exhaustive.state_graph import StateGraph
 from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
@@ -14,6 +13,8 @@ from consensus_lab.model.errors import HandlerError, ProtocolError
 from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Propose, Restart, Timeout
 from consensus_lab.model.messages import Envelope, Message
 from consensus_lab.model.node import Node
+from consensus_lab.model.notebook.cell_progress import watch_cells
+from consensus_lab.model.notebook.rich_display import set_renderer
 from consensus_lab.model.properties.definitions import Agreement, Assertion, Property, Termination, Validity, Violation
 from consensus_lab.model.properties.temporal import (
     Sometimes,
@@ -24,7 +25,6 @@ from consensus_lab.model.properties.temporal import (
     never,
     sometimes,
 )
-from consensus_lab.model.rich_display import set_renderer
 from consensus_lab.model.run import Run
 from consensus_lab.model.script import Script
 from consensus_lab.model.system import System
@@ -44,7 +44,7 @@ __all__ = [
 
 def _render_widget(obj: object) -> object:
     """Return the MIME bundle of an object's widget, or None if the widget dependencies are not installed."""
-    try:  # on first use, because the widgets need anywidget and the core doesn't; see `model.rich_display`
+    try:  # on first use, because the widgets need anywidget and the core doesn't; see `model.notebook.rich_display`
         display = import_module("consensus_lab.widgets.display")
     except ImportError:
         return None

@@ -12,6 +12,6 @@ For the whole idea in one file, read ``tests/model/reference.py`` first. Here, f
 - `formats`: a run as JSON, as text and as a graph.
 - `run`, `lifetimes` and `script`: a schedule with its configurations, its messages and timers, and writing one by hand.
 
-`errors`, `activity`, `precompute` and `rich_display` serve all of them. Import the public names from `consensus_lab`.
+`errors` and `notebook` serve all of them. Import the public names from `consensus_lab`.
 The others may change without notice.
 """

@@ -1,6 +1,6 @@
 """Choose the widget that shows a system, run, report or state graph when it is the last value of a notebook's cell.
 
-Those classes lie below the widgets, so they reach `build_mime_bundle` through the hook in ``model/rich_display.py``.
+Those classes lie below the widgets, so they reach `build_mime_bundle` through a hook in `model.notebook.rich_display`.
 """
 
 from typing import Any

@@ -6,7 +6,7 @@ import nbformat
 import pytest
 
 from consensus_book.catalog import LISTINGS
-from consensus_lab.model.precompute import PRECOMPUTE_VARIABLE
+from consensus_lab.model.notebook.precompute import PRECOMPUTE_VARIABLE
 from tests.book.edits import draw, find_cell, list_code_cells
 from tests.book.variables import PAGES, find_dependencies, read_cells
 from tools.cells import run_cell

@@ -115,10 +115,16 @@ def test_nbval_follows_cleared_outputs_and_fails_a_stale_plot(tmp_path):
     path = tmp_path / "stored.ipynb"
     sources = [DISPLAYS.format(wait=wait, last="second") for wait in (True, False, True)]
     sources += ["title = 'Old'", PLOT, "title = 'Same'", PLOT, PLOT]
+    sources += ["status = display('searching', display_id=True)", "status.update('done')"]
     nbformat.write(new_notebook(cells=[new_code_cell(source) for source in sources]), path)
     store(path)
     notebook = nbformat.read(path, as_version=4)
     for index, old, new in (2, "second", "third"), (3, "Old", "New"), (7, "[1, 2]", "[2, 1]"):
         notebook.cells[index].source = notebook.cells[index].source.replace(old, new)
     nbformat.write(notebook, path)
-    assert re.findall(r"FAILED \S+::Cell (\d)", run_nbval(path).stdout) == ["2", "4", "7"]
+    report = run_nbval(path).stdout
+    # A display is compared at the end, when no cell can update it any more.
+    assert re.findall(r"FAILED \S+::Cell (\d)", report) == ["4", "7", "9"] and "Cell 2: Cell outputs differ" in report
+    notebook.cells[2].source = notebook.cells[2].source.replace("third", "second")
+    nbformat.write(notebook, path)
+    assert re.findall(r"FAILED \S+::Cell (\d)", run_nbval(path).stdout) == ["4", "7"]

@@ -3,7 +3,7 @@
 import os
 from unittest.mock import patch
 
-from consensus_lab.model.precompute import PRECOMPUTE_VARIABLE
+from consensus_lab.model.notebook.precompute import PRECOMPUTE_VARIABLE
 
 
 def precomputing():

@@ -7,7 +7,7 @@ import sys
 import pytest
 
 from consensus_lab import System, simulate
-from consensus_lab.model.precompute import PRECOMPUTE_VARIABLE
+from consensus_lab.model.notebook.precompute import PRECOMPUTE_VARIABLE
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets import Experiment, Figure
 from consensus_lab.widgets.payloads import get_main_scene

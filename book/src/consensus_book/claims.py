@@ -4,7 +4,7 @@ They are claims about the book's code, which a reader may have edited. So the hi
 that stores the book's outputs, which is also the one that nbval uses.
 """
 
-from consensus_lab.model.precompute import is_precomputing
+from consensus_lab.model.notebook.precompute import is_precomputing
 
 __all__ = ["CHECK_CLAIMS"]
 

@@ -3,7 +3,7 @@
 from math import inf
 from time import monotonic
 
-from consensus_lab.model.activity import report_activity
+from consensus_lab.model.notebook.activity import report_activity
 
 
 class OutOfTime(Exception):

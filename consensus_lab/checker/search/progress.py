@@ -4,8 +4,8 @@ from collections.abc import Callable, Generator
 from contextlib import contextmanager
 from typing import Any
 
-from consensus_lab.model.activity import reporting_to, working_on
 from consensus_lab.model.errors import require
+from consensus_lab.model.notebook.activity import reporting_to, working_on
 
 Progress = Callable[[int, Any], object]  # receives the count so far, and how many are left or None
 

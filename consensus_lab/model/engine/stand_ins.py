@@ -34,7 +34,6 @@ from consensus_lab.model.introspection.source import (
     list_names,
     list_strings,
     list_uncalled_globals,
-    read_global,
     undo_assertion_rewriting,
 )
 from consensus_lab.model.introspection.type_tests import may_test_identity
@@ -47,7 +46,7 @@ from consensus_lab.model.values.text import join_words
 ORIGINALS: dict[str, Any] = {"max": max, "min": min, "sorted": sorted}
 BUILT_IN_CLASSES = BUILT_IN_DICTS | {NewSet: set, SortedSet: set, NewFrozenSet: frozenset, SortedFrozenSet: frozenset}
 NAMING_OPERATIONS = ("LOAD_ATTR", "CONVERT_VALUE", "FORMAT_SIMPLE")  # as in ``type(x).__name__`` and ``f"{type(x)}"``
-SERIALIZERS = frozenset({"jsonpickle", "marshal", "ruamel", "yaml"})  # They reject a subclass of `set`.
+SERIALIZERS = frozenset({"jsonpickle", "marshal"})  # They reject a subclass of `set`.
 SETS = "set", "frozenset"
 CONTAINERS = frozenset({"list", "tuple", "dict", *SETS})
 
@@ -128,13 +127,15 @@ copyreg.pickle(_ClassStandIn, lambda stand_in: (operator.getitem, ([stand_in.__b
 
 
 def make_caller(
-    functions: Collection[FunctionType], objects: Iterable[tuple[str, Any]] = ()
+    functions: Collection[FunctionType], objects: Collection[tuple[str, Any]]
 ) -> tuple[Callable[..., Any], list[str]]:
     """Return a function like `operator.call`, which provides the stand-ins that `functions` need during the call.
 
     Also return a note on each way in which a tie can go unnoticed. `objects` are what the code can reach, by name.
     """
-    names, notes = _choose_names(functions)
+    names, notes = _choose_names(functions, {_get_package(value) for _, value in objects})
+    if not names.isdisjoint(SETS):
+        _teach_pprint()
     looped = {name for function in functions for name in list_looped_names(function.__code__)}
     for name, value in objects:
         if name.rpartition(".")[2] in looped and type(value) in (set, frozenset) and len(value) > 1:
@@ -152,13 +153,13 @@ def make_caller(
     return call, notes
 
 
-def _choose_names(functions: Collection[FunctionType]) -> tuple[set[str], list[str]]:
+def _choose_names(functions: Collection[FunctionType], packages: set[str]) -> tuple[set[str], list[str]]:
     """Return the names that some code uses and can't tell from their stand-ins, and a note on why any others don't."""
     codes = [undo_assertion_rewriting(function.__code__) for function in functions]
     names = {name for code in codes for name in list_keyed_calls(code) if name in FUNCTIONS}
     names |= {name for code in codes for name in list_globals(code) if name in CLASSES}
     notes: list[str] = []
-    for excluded, reason in _iter_exclusions(functions, codes, names) if names else ():
+    for excluded, reason in _iter_exclusions(functions, codes, names, packages) if names else ():
         if lost := sorted(names.intersection(excluded) - {"type"}):
             calls = join_words(f"{name}(...)" for name in lost)
             notes.append(f"Ties in {calls} aren't checked, because the code {reason}")
@@ -167,11 +168,11 @@ def _choose_names(functions: Collection[FunctionType]) -> tuple[set[str], list[s
 
 
 def _iter_exclusions(
-    functions: Collection[FunctionType], codes: list[CodeType], names: set[str]
+    functions: Collection[FunctionType], codes: list[CodeType], names: set[str], packages: set[str]
 ) -> Iterator[tuple[Iterable[str], str]]:
     """Yield the names whose stand-ins some code might notice, with the reason and its fix."""
     imported = {package for code in codes for package in list_imported_packages(code)}
-    for package in sorted(SERIALIZERS & {*imported, *_iter_used_packages(functions)}):
+    for package in sorted(SERIALIZERS & (imported | packages)):
         yield SETS, f"uses {package}, which accepts only Python's own sets; sort each set before picking from it"
     for package in sorted(imported - sys.stdlib_module_names - {"consensus_lab", "consensus_book"}):
         if not is_installed(package):  # The scan can't reach that code, which may test for the exact class.
@@ -189,14 +190,19 @@ def _iter_exclusions(
             yield CLASSES if "type" in passed else passed, reason
 
 
-def _iter_used_packages(functions: Collection[FunctionType]) -> Iterator[str]:
-    """Yield the package of each module, function, class or other object that some code uses as a global."""
-    for function in functions:
-        for name in list_globals(function.__code__):
-            value = read_global(function.__globals__, name)
-            owner = value if issubclass(type(value), (type, FunctionType, BuiltinFunctionType)) else type(value)
-            module = value.__name__ if type(value) is ModuleType else owner.__module__
-            yield str(module).partition(".")[0]
+def _get_package(value: Any) -> str:
+    """Return the package of a module, function, class or other object."""
+    owner = value if issubclass(type(value), (type, FunctionType, BuiltinFunctionType)) else type(value)
+    return str(value.__name__ if type(value) is ModuleType else owner.__module__).partition(".")[0]
+
+
+def _teach_pprint() -> None:
+    """Have `pprint` wrap and sort our sets. It recognizes a set by its ``__repr__``."""
+    from pprint import PrettyPrinter
+
+    printers = vars(PrettyPrinter).get("_dispatch", {})
+    for cls in NewSet, NewFrozenSet:
+        printers[cls.__repr__] = printers.get(set.__repr__)
 
 
 def _call_with_builtins(

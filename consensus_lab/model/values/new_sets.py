@@ -61,7 +61,17 @@ MIN_REMEMBERED = 16  # items; fewer are quicker to sort again
 _remembered: list[Value] = []  # the items of the latest large sets, sorted
 
 
-class NewFrozenSet(SortedFrozenSet):
+class _EqualsBuiltIn(type):
+    """A metaclass whose classes equal the built-in one, so that they are in a library's table, such as PyYAML's."""
+
+    def __eq__(cls, other: object) -> bool:
+        return other is cls or other is vars(cls)["__class__"]
+
+    def __hash__(cls) -> int:
+        return hash(vars(cls)["__class__"])
+
+
+class NewFrozenSet(SortedFrozenSet, metaclass=_EqualsBuiltIn):
     """A frozenset that iterates in the order of the current trial, as do the results of its operators."""
 
     __slots__ = ()
@@ -78,7 +88,7 @@ class NewFrozenSet(SortedFrozenSet):
         return adopt, (frozenset(self),)
 
 
-class NewSet(SortedSet):
+class NewSet(SortedSet, metaclass=_EqualsBuiltIn):
     """A set like `NewFrozenSet`. Items that are added once it has been iterated follow the others.
 
     It remembers its order, so that taking out one item at a time doesn't sort the rest each time.
@@ -177,6 +187,7 @@ def with_adopted_result(method: Callable[..., Any]) -> Callable[..., Any]:
 for _cls, _built_in in (NewSet, set), (NewFrozenSet, frozenset):
     _cls.__name__ = _cls.__qualname__ = _built_in.__name__  # error messages should name the type that the user wrote
     _cls.__module__ = "builtins"
+    del _cls.__slots__, _cls.__bases__[0].__slots__  # Generic code would take a set that has this for a record.
     for _name in METHODS_THAT_RETURN_A_SET:
         setattr(_cls, _name, with_adopted_result(getattr(_built_in, _name)))
 

@@ -17,10 +17,10 @@ from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from consensus_lab.checker.exhaustive.state_graph import StateGraph
-from consensus_lab.model.activity import count_through
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event, describe
+from consensus_lab.model.notebook.activity import count_through
 from consensus_lab.model.run import Run
 from consensus_lab.model.values import Value
 from consensus_lab.model.values.text import capitalize, format_count, show

@@ -137,8 +137,8 @@ def test_rows_that_version_2_gave_each_of_a_students_files_become_one(course):
 @pytest.mark.parametrize(
     ("options", "message"),
     [
-        ({"delimiter": ";"}, "separated by commas"),
-        ({"delimiter": "\t"}, "separated by commas"),
+        ({"delimiter": ";"}, "separated by commas, got semicolons"),
+        ({"delimiter": "\t"}, "separated by commas, got tabs"),
         ({"encoding": "cp1252"}, "must be UTF-8"),
         ({"encoding": "utf-16"}, "must be UTF-8"),
     ],

@@ -4,12 +4,13 @@ A reader may change an experiment but not its plot, so the labels, the limits an
 """
 
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import repeat
 from math import sqrt
 from numbers import Real
 from statistics import NormalDist
 from typing import Any, Self
 
-__all__ = ["compute_interval", "percent", "plot_measurements"]
+__all__ = ["compute_interval", "percent", "plot_measurements", "plot_rate"]
 
 Z = NormalDist().inv_cdf(0.975)  # standard deviations on each side of a 95% interval
 
@@ -43,6 +44,19 @@ def compute_interval(percent: float, runs: int) -> tuple[float, float]:
     return min(percent, 100 * (center - radius)), max(percent, 100 * (center + radius))
 
 
+def plot_rate(
+    ax: Any, x: Sequence[float], percents: Sequence[float], runs: int | Sequence[int | None], **style: Any
+) -> None:
+    """Plot sampled rates on Matplotlib axes, with bars for their 95% confidence intervals.
+
+    `runs` is how many runs each rate comes from, or has a number for each, where None leaves out the bar.
+    """
+    (line,) = ax.plot(x, percents, **{"marker": "o"} | style)
+    for place, rate, count in zip(x, percents, runs if isinstance(runs, Sequence) else repeat(runs)):
+        if count:
+            ax.vlines(place, *compute_interval(rate, count), color=line.get_color())
+
+
 def plot_measurements(figure: Any, results: Mapping[str, Sequence[Any]], include: Sequence[float] = ()) -> Any:
     """Plot an `Experiment`'s numbers against its first slider, and return the Matplotlib axes.
 
@@ -53,10 +67,7 @@ def plot_measurements(figure: Any, results: Mapping[str, Sequence[Any]], include
     columns = [(label, values) for label, values in columns if any(isinstance(value, Real) for value in values)]
     ax = figure.subplots()
     for label, values in columns:
-        (line,) = ax.plot(xs, values, label=label)
-        for x, value in zip(xs, values):
-            if isinstance(value, _Rate):
-                ax.vlines(x, *compute_interval(value, value.runs), color=line.get_color())
+        plot_rate(ax, xs, values, [getattr(value, "runs", None) for value in values], label=label, marker=None)
     if include:
         ax.update_datalim([(0, y) for y in include], updatex=False)
     ax.margins(y=0.04)

@@ -9,7 +9,7 @@ from consensus_book.grade.records.gradebook import Gradebook
 from consensus_book.grade.records.grades import GRADES_FILE, Grade
 from consensus_book.grade.records.layout import STUDENT
 from consensus_book.grade.records.standings import PASSED
-from consensus_book.grade.text import align
+from consensus_book.grade.text import align, to_cell
 
 REASSIGN = f"put the right name in the gradebook_row of their rows in {GRADES_FILE}"
 WITHDRAW = f"delete that row in {GRADES_FILE}"
@@ -24,8 +24,14 @@ def print_grades(grades: Sequence[Grade]) -> None:
 
 def print_gradebook(gradebook: Gradebook, students: Collection[str]) -> None:
     """Print some students' rows."""
-    rows = [list(gradebook.describe(student).values()) for student in sorted(students)]
-    print(align([[STUDENT, *gradebook.columns, PASSED], *rows]), end="\n\n")
+    headings = [STUDENT, *gradebook.columns, PASSED]
+    rows = [[to_cell(gradebook.rows[student][heading]) for heading in headings] for student in sorted(students)]
+    print(align([headings, *rows]), end="\n\n")
+
+
+def print_edits(gradebook: Gradebook) -> None:
+    """Name the teacher's cells that saving has replaced, and the overrides that now cover another verdict."""
+    _print_list(f"Check these cells of {gradebook.layout.gradebook}:", gradebook.notes)
 
 
 def print_skipped(grades: Sequence[Grade]) -> None:

@@ -1,23 +1,21 @@
 """``gradebook.csv``: a row for each student, a column for each exercise, and the number passed.
 
 The exercises' own tables are the record, and these cells are computed from them each time. The exercises in earlier
-commands keep their columns, and so does whatever the teacher has added. A spreadsheet may rewrite a name such as 007 or
-21E104, so each row also has a *key*: the name and a slash.
+commands keep their columns, and so does whatever the teacher has added. An *override*, such as "excused", stays in
+place of its verdict; see `edits`. A spreadsheet may rewrite a name such as 007 or 21E104, so each row also has a *key*:
+the name and a slash.
 """
 
-import re
 from collections import defaultdict
 from collections.abc import Collection, Set
 
 from consensus_book.grade.finding.students import to_name
+from consensus_book.grade.records.edits import KEY, NUMBER, Edits, is_override
 from consensus_book.grade.records.grades import GradeTable
 from consensus_book.grade.records.layout import STUDENT, Layout
 from consensus_book.grade.records.standings import PASSED, Standing, list_standings
 from consensus_book.grade.records.tables import Row, Table, read_table
 from consensus_book.grade.results import VERDICTS
-
-KEY = "gradebook_row"  # as in an exercise's table
-NUMBER = re.compile(r"\d+(\.\d+)?(e\+?\d+)?", re.IGNORECASE)
 
 
 class Gradebook:
@@ -32,45 +30,73 @@ class Gradebook:
         self._old_names = {old: new for table in self.tables.values() for old, new in table.old_names.items()}
         self._own_columns = [STUDENT, *self.columns, PASSED, KEY]
         self.students = {student for column in self.columns.values() for student in column}
+        self.rows: dict[str, Row] = {}  # by student, as `save` has written them
+        self.notes: list[str] = []  # what it has to say about the teacher's edits
 
-    def describe(self, student: str) -> dict[str, str]:
-        """Return a student's cells by heading. They may have been graded for only some of the exercises."""
+    def _describe(self, student: str) -> Row:
+        """Return a student's cells by heading, without overrides. Some exercises may have no grade for them."""
         columns = self.columns.items()
         cells = {name: each[student].text if student in each else VERDICTS["not_graded"] for name, each in columns}
         return {STUDENT: student, **cells, PASSED: str(list(cells.values()).count(PASSED))}
 
     def read_names(self) -> set[str]:
         """Return the students that the file lists, including any that the teacher has typed in."""
-        rows = self._read().rows
+        table = read_table(self.layout.gradebook, [STUDENT], self._own_columns)
+        table.add_columns([KEY])
+        rows = table.rows
         self._add_keys(rows, self.students)
         keys = {to_name(row[KEY]) for row in rows}
         typed = {to_name(row[STUDENT]) for row in rows if not row[KEY].strip() and row[STUDENT] not in self._old_names}
         return (keys | typed) - {""}
 
-    def _read(self) -> Table:
+    def save(self, expected: Set[str]) -> None:
+        """Update the file, or raise UsageError unless that is safe. The `expected` students need no grade yet."""
+        edits = Edits(self.layout)
+        table = self._read(edits)
+        students = {*self.students, *expected}
+        edits.require_names(table.rows, students | {to_name(row[KEY]) for row in table.rows})
+        self._add_keys(table.rows, students)
+        # A row goes if its student has no attempts left or has another row, unless the teacher has written in it.
+        marked = [self._is_marked(row) for row in table.rows]
+        unlisted = students - {to_name(row[KEY]) for row, is_marked in zip(table.rows, marked) if is_marked}
+        rows = []
+        for row, is_marked in zip(table.rows, marked):
+            student = to_name(row[KEY])
+            updated = self._update(row, student, edits) if student else row
+            if is_marked or student in unlisted or not (student or row[STUDENT] in self._old_names):
+                rows.append(updated)
+            unlisted.discard(student)
+        edits.require_no_conflicts()
+        table.rows = rows + [{KEY: f"{student}/", **self._describe(student)} for student in sorted(unlisted)]
+        table.save()
+        keyed = [(to_name(row[KEY]), row) for row in table.rows if row[KEY].strip()]
+        edits.save_copy([row | self._describe(student) | {PASSED: row[PASSED]} for student, row in keyed])
+        self.rows, self.notes = dict(keyed), edits.notes
+
+    def _read(self, edits: Edits) -> Table:
         table = read_table(self.layout.gradebook, [STUDENT], self._own_columns)
+        if table.headings:
+            edits.require_columns(table.headings, [name for name in self.columns if self.tables[name].grades])
         # Without the teacher's columns, no formula can refer to a position, so the total can move.
         if not table.headings.keys() - self._own_columns:
             table.headings.clear()
         table.add_columns(self._own_columns)
         return table
 
-    def save(self, expected: Set[str]) -> None:
-        """Update the file, or raise UsageError unless that is safe. The `expected` students need no grade yet."""
-        table = self._read()
-        students = {*self.students, *expected}
-        self._add_keys(table.rows, students)
-        # A row goes if its student has no attempts left or has another row, unless the teacher has written in it.
-        marked = [any(row[key] for key in row.keys() - self._own_columns) for row in table.rows]
-        unlisted = students - {to_name(row[KEY]) for row, is_marked in zip(table.rows, marked) if is_marked}
-        rows = []
-        for row, is_marked in zip(table.rows, marked):
-            student = to_name(row[KEY])
-            if is_marked or student in unlisted or not (student or row[STUDENT] in self._old_names):
-                rows.append(row | self.describe(student) if student else row)
-            unlisted.discard(student)
-        table.rows = rows + [{KEY: f"{student}/", **self.describe(student)} for student in sorted(unlisted)]
-        table.save()
+    def _is_marked(self, row: Row) -> bool:
+        has_override = any(is_override(row[name]) for name in self.columns)
+        return has_override or any(row[key] for key in row.keys() - self._own_columns)
+
+    def _update(self, row: Row, student: str, edits: Edits) -> Row:
+        """Return a row with the verdicts that are due, apart from its overrides."""
+        due = self._describe(student)
+        overrides: Row = {name: row[name] for name in self.columns if is_override(row[name])}
+        passes = [name for name, text in overrides.items() if text.strip().lower().startswith(PASSED)]
+        passes += [name for name in self.columns if name not in overrides and due[name] == PASSED]
+        due[PASSED] = str(len(passes))
+        for heading in *self.columns, PASSED:
+            edits.compare(student, heading, row[heading], due[heading])
+        return row | due | overrides
 
     def _add_keys(self, rows: Collection[Row], names: Collection[str]) -> None:
         """Match the rows of an old gradebook, and those that the teacher has added, with their students."""

@@ -14,6 +14,7 @@ from consensus_book.grade.records.versions import Versions
 from consensus_book.grade.results import VERDICTS, UsageError
 
 GRADEBOOK_FILE = "gradebook.csv"
+COPY_FILE = ".gradebook.copy"
 FEEDBACK_FOLDER = "feedback"
 STUDENT = "student"  # the heading that makes a table a gradebook
 
@@ -24,6 +25,11 @@ class Layout(NamedTuple):
     gradebook: Path
     feedback: Path  # has a folder for each student
     folders: dict[str, Path]  # of the table of each exercise in the gradebook, by its name
+
+    @property
+    def copy(self) -> Path:
+        """The file with what the command last wrote to the gradebook."""
+        return self.gradebook.with_name(COPY_FILE)
 
     def read_versions(self, exercise: str, table: GradeTable) -> Versions:
         """Return the versions that an exercise had when it was graded."""
@@ -77,10 +83,11 @@ def _claim(folder: Path, cleanup: ExitStack) -> None:
 
 
 def _find_tables(root: Path) -> dict[str, Path]:
-    """Return the folder of each exercise that a gradebook already has."""
+    """Return the folder of each exercise that a gradebook has, or had when the command last wrote it."""
     folders = {path.parent.name: path.parent for path in root.glob(f"*/{GRADES_FILE}")}
     folders |= {grade.graded_for: root for grade in GradeTable(root).grades if grade.graded_for}
     names = {name.lower(): name for name in folders}  # A teacher may have retyped a heading.
-    headings = read_table(root / GRADEBOOK_FILE, [STUDENT]).headings.values()
+    tables = [read_table(root / name, [STUDENT]) for name in (GRADEBOOK_FILE, COPY_FILE)]
+    headings = [heading for table in tables for heading in table.headings.values()]
     listed = [each if each in folders else names.get(each.strip().lower()) for each in headings]
     return {name: folders[name] for name in listed if name}

@@ -17,6 +17,7 @@ from consensus_book.grade.finding.files import EMPTY_FOLDER
 from consensus_book.grade.finding.students import SUFFIX, find_wrapper, match_site, name_students
 from consensus_book.grade.results import VERDICTS
 
+DISAGREE = "attempts disagree"  # a cell in version 1 of the gradebook
 REMARK = re.compile(r" \(replaced( \d+)?\)$")  # which version 2 added to a file's name
 LEFT_OUT = re.compile(r"\w+=(\[\]|Load\(\))|, ")  # of the text that an old digest covers
 

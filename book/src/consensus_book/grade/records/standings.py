@@ -61,20 +61,27 @@ def _drop_overruled(grades: Sequence[Grade]) -> list[Grade]:
 
 
 def _find_standing(grades: list[Grade], exercise: str, digests: Collection[str]) -> Standing:
+    """Return the standing of the student who has some rows. Their order doesn't matter."""
+    # Each row is either `current`, or among the `others`. Those include the `unversioned` ones, which may be for any
+    # version, and the rest are for earlier versions.
     current = [each for each in grades if each.exercise_digest in digests]
     others = [each for each in grades if each.exercise_digest not in digests]
     unversioned = [each for each in others if not each.exercise_digest]
+    # `holding` is a subset of `current`. All its definite verdicts on one piece of code have the same revision.
     holding = _drop_overruled(current)
+    # Each value of `regraded` is in `holding`. No row of `others` counts if its code is a key.
     regraded = _index_by_code(holding)
 
-    # A row without a version may be for this one, so it counts until its code is graded again.
+    # Only `attempts` can give a pass. They are from `holding` and `unversioned`.
     attempts = _list_attempts([each for each in unversioned if _get_code(each) not in regraded] + holding)
 
+    # `outdated` has only rows for earlier versions, so it shares none with `attempts`.
     outdated = []
     for version in dict.fromkeys(each.exercise_digest for each in others if each.exercise_digest):
         rows = _drop_overruled([each for each in others if each.exercise_digest == version])
         outdated += _list_attempts([each for each in rows if _get_code(each) not in regraded])
 
+    # No key of `overruled` is in `attempts` or `outdated`. Its value is in `holding`, and has another verdict.
     overruled = {}
     for each in _list_attempts(unversioned + current):
         newer = regraded.get(_get_code(each))
@@ -84,6 +91,7 @@ def _find_standing(grades: list[Grade], exercise: str, digests: Collection[str])
     if any(each.verdict == PASSED for each in attempts):
         return Standing(PASSED, attempts, outdated, [], overruled)
 
+    # `pending` is a subset of `outdated`: the files that haven't been graded for this version, whatever their code.
     seen = {(each.graded_from, each.file) for each in current}
     pending = [each for each in outdated if (each.graded_from, each.file) not in seen]
     verdicts = {EARLIER if each.verdict == PASSED else each.verdict for each in attempts + outdated}

@@ -15,6 +15,7 @@ from consensus_book.grade.results import UsageError
 
 ENCODING = "utf-8-sig"  # Excel needs a byte order mark to read UTF-8.
 MAX_CELL_LENGTH = 2**31 - 1  # The default is shorter than a student's error message can be.
+SEPARATORS = {";": "semicolons", "\t": "tabs"}  # that a spreadsheet may use in place of commas
 FIX = 'save it again as "CSV UTF-8" with commas, or move it elsewhere to start afresh. It has not been changed'
 
 # A row's cells by heading. A column whose heading repeats an earlier one, as blank ones do, goes by its position.
@@ -108,6 +109,10 @@ def _read_lines(path: Path) -> list[list[str]]:
     csv.field_size_limit(MAX_CELL_LENGTH)
     try:
         with path.open("r+", encoding=ENCODING, newline="") as file:  # This fails while Excel has the file open.
+            separator = max([",", *SEPARATORS], key=file.readline().count)
+            if separator in SEPARATORS:
+                raise UsageError(f"{path} must be separated by commas, got {SEPARATORS[separator]}; {FIX}")
+            file.seek(0)
             return list(csv.reader(file, strict=True))
     except OSError as error:
         raise UsageError(_describe_access(path, error)) from None

@@ -1,26 +1,24 @@
 """A notebook shows how far a long cell has got, and the finished cell keeps none of it."""
 
-import nbformat
 import pytest
-from nbformat.v4 import new_code_cell, new_notebook
+from jupyter_client.manager import run_kernel
 
 from consensus_lab import System, explore, fuzz, simulate
-from consensus_lab.model import activity
-from consensus_lab.model.precompute import PRECOMPUTE_VARIABLE
+from consensus_lab.model.notebook import activity
+from consensus_lab.model.notebook.precompute import PRECOMPUTE_VARIABLE
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets import Experiment, GraphView
-from tools.notebooks import run
 
 VOTE = System(MajorityVote, 3, {0: "red", 1: "blue"})
 SET_UP = """
 import os
 {environment}
 from consensus_lab import System, explore, protocols
-from consensus_lab.model import activity
+from consensus_lab.model.notebook import activity
 activity.INTERVAL = {interval}
 vote = System(protocols.MajorityVote, 2, {{0: "red"}})
 """
-READER = f"del os.environ[{PRECOMPUTE_VARIABLE!r}]"
+READER = f"os.environ.pop({PRECOMPUTE_VARIABLE!r}, None)"
 
 
 @pytest.fixture
@@ -77,14 +75,32 @@ def test_nothing_is_reported_from_inside_a_handler(lines):
     assert lines and not any("configurations" in line for line in lines)
 
 
+def read_displays(sources, is_watched):
+    """Run some cells, and return the text that the last one displays or updates."""
+    messages = []
+    with run_kernel(kernel_name="python3") as client:
+        for source in sources:
+            messages.clear()
+            client.execute_interactive(source, output_hook=messages.append, allow_stdin=is_watched, timeout=120)
+    displays = [each for each in messages if each["msg_type"].endswith("display_data")]
+    return [(each["msg_type"], each["content"]["data"]["text/plain"]) for each in displays]
+
+
 @pytest.mark.ci
-@pytest.mark.parametrize(
-    ("environment", "interval", "is_shown"), [(READER, 0, True), (READER, 1000, False), ("", 0, False)]
-)
-def test_only_a_readers_long_cell_gets_a_line_which_ends_empty(environment, interval, is_shown, tmp_path):
-    sources = SET_UP.format(environment=environment, interval=interval), "explore(vote);", "explore(vote); 1 / 0"
-    notebook = new_notebook(cells=[new_code_cell(source) for source in sources])
-    run(notebook, tmp_path, allow_errors=True)
-    nbformat.validate(notebook)
-    for cell in notebook.cells[1:]:
-        assert [output.data for output in cell.outputs if "data" in output] == [{}] * is_shown
+@pytest.mark.parametrize("before", ["pass", "import consensus_lab, importlib; importlib.reload(consensus_lab)"])
+@pytest.mark.parametrize("source", ["explore(vote);", "explore(vote); 1 / 0"])
+def test_watched_cell_gets_one_line_which_ends_empty(before, source):
+    set_up = SET_UP.format(environment=READER, interval=0)
+    displays = read_displays([set_up, before, source], is_watched=True)
+    assert [kind for kind, _ in displays].count("display_data") == 1 and displays[-1] == ("update_display_data", "")
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize(("environment", "interval", "source", "is_watched"), [
+    (READER, 0, "explore(vote);", False),
+    (READER, 1000, "explore(vote);", True),
+    (f"os.environ[{PRECOMPUTE_VARIABLE!r}] = '1'", 0, "explore(vote);", True),
+    (READER, 0, "import ipywidgets\nwith ipywidgets.Output(): explore(vote)", True),
+])  # fmt: skip
+def test_any_other_cell_gets_no_line(environment, interval, source, is_watched):
+    assert read_displays([SET_UP.format(environment=environment, interval=interval), source], is_watched) == []

@@ -32,6 +32,7 @@ class Ready(Node):
     lambda c: not c[0].is_ready or True,
     lambda c: len([node for node in c if node.is_ready]) == 2,
     lambda c: all(node.is_ready != False for node in c),  # noqa: E712
+    lambda c: c[0].is_ready != 1,
     lambda c: all(map(lambda node: node.decide, c)),  # noqa: C417
 ])  # fmt: skip
 def test_method_is_refused_as_a_truth_value(condition):

@@ -185,7 +185,7 @@ def test_mutable_and_immutable_spellings_agree_under_every_hash_seed():
     outputs = {
         subprocess.check_output(
             [sys.executable, "-m", "tests.model.spellings"],
-            cwd=Path(__file__).parents[2],
+            cwd=Path(__file__).parents[3],
             env=os.environ | {"PYTHONHASHSEED": seed},
         )
         for seed in "012"

@@ -7,6 +7,7 @@ from copy import copy, deepcopy
 from dataclasses import dataclass, field
 from functools import cached_property, singledispatch
 from marshal import dumps
+from pprint import pformat
 
 import pytest
 import yaml
@@ -171,6 +172,8 @@ def sort_records_that_refer_to_each_other(votes):
 @pytest.mark.parametrize("is_right", [
     replace_each_item,
     sort_records_that_refer_to_each_other,
+    lambda votes: pformat(set(votes), width=10) == "{'blue',\n 'red'}" and not hasattr(set(votes), "__slots__"),
+    lambda votes, dump=yaml.safe_dump: type(votes) in (set, list) and dump(set(votes)) == dump({*votes}),
     lambda votes: not hasattr(set(votes), "__dict__") and not hasattr(frozenset(votes), "__dict__"),
     lambda votes: not hasattr(Vote(frozenset(votes)).value, "__dict__"),
     lambda votes: pickle.loads(pickle.dumps(defaultdict(set, a=set(votes))))["b"] == set(),
@@ -203,6 +206,7 @@ def import_an_installed_package(votes):
 @pytest.mark.parametrize("pick", [
     assert_on_types,
     import_an_installed_package,
+    lambda votes: yaml.safe_dump(votes) and set(votes).pop(),
     lambda votes: type(votes) is list and not defaultdict(set) and set(votes).pop(),
     lambda votes: votes.__class__ is list and isinstance({*votes}, set) and set(votes).pop(),
     lambda votes: type(votes[0]) is type(votes[1]) and type(votes) in (list, set) and set(votes).pop(),

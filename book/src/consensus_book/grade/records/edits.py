@@ -1,0 +1,115 @@
+"""Find what a teacher has changed in ``gradebook.csv``, by comparing it with a copy of what the command last wrote.
+
+The copy has the verdict under each override, and none of the teacher's columns. An edit is kept, or else it stops the
+command, or else the command names it. A gradebook from an earlier release has no copy.
+"""
+
+import re
+from collections import Counter
+from collections.abc import Collection, Iterable, Sequence
+
+from consensus_book.grade.finding.students import to_name
+from consensus_book.grade.records.layout import STUDENT, Layout
+from consensus_book.grade.records.old_formats import DISAGREE
+from consensus_book.grade.records.standings import EARLIER, MISSING, PASSED
+from consensus_book.grade.records.tables import Row, Table, read_table
+from consensus_book.grade.results import VERDICTS, UsageError
+
+KEY = "gradebook_row"  # as in an exercise's table
+OWN_WORDS = frozenset({*VERDICTS.values(), DISAGREE, EARLIER, MISSING})
+NUMBER = re.compile(r"\d+(\.\d+)?(e\+?\d+)?", re.IGNORECASE)
+
+
+def is_override(cell: str) -> bool:
+    """Return whether an exercise's cell has text that the grader never writes."""
+    return not _read_words(cell) <= OWN_WORDS
+
+
+class Edits:
+    """The differences between a gradebook and its copy.
+
+    Attributes
+    ----------
+    notes : list of str
+        The edits that are undone, and the overrides whose verdict has changed.
+    """
+
+    def __init__(self, layout: Layout) -> None:
+        self._layout = layout
+        self._copy = read_table(layout.copy, [STUDENT, KEY])
+        self._last = {to_name(row[KEY]): row for row in self._copy.rows}
+        self._conflicts: list[str] = []
+        self.notes: list[str] = []
+
+    def require_columns(self, headings: Collection[str | int], exercises: Iterable[str]) -> None:
+        """Raise UsageError if the column of one of the graded `exercises` has been deleted or renamed."""
+        self._require_none(
+            [name for name in exercises if name in self._copy.headings and name not in headings],
+            "has lost the columns of these exercises",
+            "Put the heading back, above its old cells or above empty ones. To remove an exercise, move its folder "
+            f"out of {self._layout.gradebook.parent} too.",
+        )
+
+    def require_names(self, rows: Sequence[Row], students: Collection[str]) -> None:
+        """Raise UsageError if a row that has a key may now be meant for somebody else."""
+        keyed = [(to_name(row[KEY]), to_name(row[STUDENT])) for row in rows if row[KEY].strip()]
+        counts, earlier = Counter(key for key, _ in keyed), Counter(to_name(row[KEY]) for row in self._copy.rows)
+        problems = [f"{count} rows have {key}/" for key, count in counts.items() if 0 < earlier[key] < count]
+        for key, name in keyed:
+            if name in ("", key) or _is_same_number(name, key):
+                continue
+            # A spreadsheet takes some names with a digit for dates, and may change a name's case.
+            may_be_automatic = name.casefold() == key.casefold() or all(re.search(r"\d", each) for each in (name, key))
+            if name in students or not may_be_automatic:
+                problems.append(f"the row of {key}/ is named {name!r}")
+            else:
+                self.notes.append(f"{key}: the name {name!r} is {key!r} again")
+        self._require_none(
+            problems,
+            f"has rows whose name and {KEY} may not belong together",
+            f"If a row is for a new student, clear its {KEY} and its verdicts.\n"
+            "Otherwise, put its name back, or delete the extra row. Another name can go in a column of your own.",
+        )
+
+    def compare(self, student: str, heading: str, cell: str, due: str) -> None:
+        """Note whether writing what is `due` in a cell would undo an edit, or changes what is under an override."""
+        last = self._last.get(student, {}).get(heading)
+        if heading != PASSED and is_override(cell):
+            if last not in (None, due):
+                self.notes.append(f"{student}, {heading}: {cell!r} stays, but the verdict went from {last} to {due}")
+        elif cell.strip() and not any(_is_same(cell, each) for each in (due, last or "")):
+            if heading in self._copy.headings:
+                self._conflicts.append(f"{student}, {heading}: {cell!r} would become {due!r}")
+            else:
+                self.notes.append(f"{student}, {heading}: {cell!r} is now {due!r}")
+
+    def require_no_conflicts(self) -> None:
+        """Raise UsageError if `compare` has seen a word of the grader's that the grader didn't write."""
+        self._require_none(
+            self._conflicts,
+            "has cells that differ both from what this command last wrote and from the grades",
+            'If you typed a verdict, add a word to it, as in "passed on appeal". A total is always computed.\n'
+            "If a spreadsheet saved an old version of the file, clear these cells.",
+        )
+
+    def save_copy(self, rows: Sequence[Row]) -> None:
+        """Replace the copy."""
+        headings = dict.fromkeys([STUDENT, KEY, *self._layout.folders, PASSED])
+        Table(self._layout.copy, {heading: heading for heading in headings}, list(rows)).save()
+
+    def _require_none(self, problems: list[str], summary: str, fix: str) -> None:
+        if problems:
+            lines = [f"{self._layout.gradebook} {summary}, so it has not been changed:", *problems]
+            raise UsageError("\n  ".join(lines) + f"\n{fix}")
+
+
+def _read_words(cell: str) -> set[str]:
+    return {" ".join(word.split()) for word in cell.lower().split(",")} - {""}
+
+
+def _is_same(cell: str, other: str) -> bool:
+    return _read_words(cell) == _read_words(other) or _is_same_number(cell.strip(), other)
+
+
+def _is_same_number(text: str, other: str) -> bool:
+    return all(map(NUMBER.fullmatch, (text, other))) and float(text) == float(other)

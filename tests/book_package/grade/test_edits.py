@@ -1,0 +1,130 @@
+"""The command never silently undoes what a teacher has typed in the gradebook."""
+
+import os
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+from consensus_book.grade.results import UsageError
+from tests.book_package.grade.course import FAIL, PASS
+from tests.book_package.grade.homework import read_records, read_rows, write_files, write_records, write_rows
+
+CLASS = {"ada": "passed", "bob": "failed"}
+
+
+@pytest.fixture(autouse=True)
+def first_week(course):
+    course.hand_in("in", {"ada/a.py": PASS, "bob/a.py": FAIL})
+
+
+def edit(course, name, **cells):
+    rows = read_records(course.gradebook)
+    write_records(course.gradebook, [row | cells if row["student"] == name else row for row in rows])
+
+
+def assert_stops(course, message):
+    before = course.gradebook.read_bytes()
+    with pytest.raises(UsageError, match=message):
+        course.grade("in", exercises="mine.py:pie", marker=None)
+    assert course.gradebook.read_bytes() == before
+
+
+@pytest.mark.parametrize(
+    ("text", "total"), [("excused", "0"), ("Passed on appeal", "1"), ("7", "0"), ("failed, late", "0")]
+)
+def test_override_stays_until_it_is_cleared(course, capsys, text, total):
+    edit(course, "bob", cake=text)
+    for _ in range(2):
+        assert course.grade("in") == CLASS | {"bob": text}
+        assert course.read_column("passed")["bob"] == total
+    assert text in capsys.readouterr().out
+    edit(course, "bob", cake="")
+    assert course.grade("in") == CLASS
+
+
+def test_override_is_named_once_when_the_verdict_under_it_changes(course, capsys):
+    edit(course, "bob", cake="excused")
+    assert course.hand_in("in", {"bob/b.py": PASS})["bob"] == "excused"
+    course.grade("in")
+    assert capsys.readouterr().out.count("bob, cake: 'excused' stays, but the verdict went from failed to passed") == 1
+
+
+def test_override_keeps_the_row_of_a_student_whose_attempts_are_withdrawn(course):
+    edit(course, "bob", cake="excused")
+    write_records(course.table, [row for row in read_records(course.table) if row["gradebook_row"] != "bob/"])
+    assert course.grade("in/ada") == CLASS | {"bob": "excused"}
+
+
+@pytest.mark.parametrize("text", ["passed", "PASSED an earlier version", "error, failed"])
+def test_typed_verdict_stops_the_command(course, text):
+    edit(course, "bob", cake=text)
+    assert_stops(course, f"bob, cake: '{text}' would become 'failed'")
+
+
+def test_typed_total_stops_the_command_unless_it_is_right(course):
+    edit(course, "bob", passed="1")
+    assert_stops(course, "bob, passed: '1' would become '0'")
+    edit(course, "bob", cake="passed orally", passed="1.00")
+    assert course.grade("in")["bob"] == "passed orally"
+
+
+def test_stale_file_stops_the_command_until_its_cells_are_cleared(course):
+    stale = read_rows(course.gradebook)
+    course.hand_in("in", {"bob/b.py": PASS})
+    write_rows(course.gradebook, stale)
+    assert_stops(course, "bob, cake: 'failed' would become 'passed'")
+    edit(course, "bob", cake="", passed="")
+    assert course.grade("in") == CLASS | {"bob": "passed"}
+
+
+def test_lost_column_stops_the_command_unless_its_folder_is_gone(course):
+    headings, *rows = read_rows(course.gradebook)
+    write_rows(course.gradebook, [[heading.replace("cake", "Week 1") for heading in headings], *rows])
+    assert_stops(course, "has lost the columns of these exercises.*\n  cake")
+    shutil.rmtree(course.table.parent)
+    course.read_column = lambda heading: None
+    course.grade("in", exercises="mine.py:pie")
+    assert [(row["Week 1"], row["passed"]) for row in read_records(course.gradebook)] == [
+        ("passed", "1"),
+        ("failed", "0"),
+    ]
+
+
+def test_deleted_gradebook_comes_back_with_all_its_columns(course):
+    course.gradebook.unlink()
+    assert course.grade("in", exercises="mine.py:pie") == CLASS
+
+
+@pytest.mark.parametrize(("name", "message"), [("dee", "the row of bob/ is named 'dee'"), ("bob", "2 rows have bob/")])
+def test_copied_row_stops_the_command_until_its_key_is_cleared(course, name, message):
+    ada, bob = read_records(course.gradebook)
+    write_records(course.gradebook, [ada, bob, bob | {"student": name}])
+    assert_stops(course, message)
+    write_records(course.gradebook, [ada, bob, dict.fromkeys(bob, "") | {"student": "dee"}])
+    assert course.grade("in") == CLASS | {"dee": ""}
+
+
+def test_names_that_were_sorted_without_their_rows_stop_the_command(course):
+    ada, bob = read_records(course.gradebook)
+    write_records(course.gradebook, [ada | {"student": "bob"}, bob | {"student": "ada"}])
+    assert_stops(course, "the row of ada/ is named 'bob'")
+
+
+def test_without_a_copy_overrides_stay_and_other_changes_are_named(course, capsys):
+    course.gradebook.with_name(".gradebook.copy").unlink()
+    edit(course, "ada", cake="attempts disagree")  # as version 1 of the gradebook says
+    edit(course, "bob", cake="excused")
+    assert course.grade("in") == CLASS | {"bob": "excused"}
+    assert "ada, cake: 'attempts disagree' is now 'passed'" in capsys.readouterr().out
+
+
+@pytest.mark.ci
+def test_name_with_an_accent_works_in_an_ascii_locale(tmp_path_factory):
+    tmp_path = tmp_path_factory.mktemp("ascii")
+    write_files(tmp_path / "in", {"José/a.py": "", "ada/a.py": ""})
+    environment = os.environ | {"LC_ALL": "C", "PYTHONUTF8": "0", "PYTHONCOERCECLOCALE": "0"}
+    command = [sys.executable, "-m", "consensus_book.grade", "off_by_one", "in"]
+    subprocess.run(command, cwd=tmp_path, env=environment, check=True, capture_output=True)
+    assert [row["student"] for row in read_records(tmp_path / "grades" / "gradebook.csv")] == ["José", "ada"]
