@@ -44,6 +44,38 @@ def test_override_stays_until_it_is_cleared(course, capsys, text, total):
     assert course.grade("in") == CLASS
 
 
+@pytest.mark.parametrize("keeps_row", [True, False])
+def test_override_that_an_old_file_lacks_is_named_once(course, capsys, keeps_row):
+    stale = read_rows(course.gradebook)
+    edit(course, "bob", cake="excused")
+    course.grade("in")
+    write_rows(course.gradebook, stale if keeps_row else stale[:-1])
+    assert course.grade("in") == course.grade("in") == CLASS
+    assert capsys.readouterr().out.count("bob, cake: 'excused' is gone, so 'failed' counts") == 1
+
+
+@pytest.mark.parametrize(("name", "key"), [("03/01/2027", "03/01/2027"), ("bÃ¶b", "bÃ¶b/")])
+def test_key_that_a_spreadsheet_has_rewritten_stops_the_command(course, name, key):
+    edit(course, "bob", student=name, gradebook_row=key, cake="excused")
+    assert_stops(course, f"no row had '{key}', and none now has bob/")
+    edit(course, name, student="bob", gradebook_row="bob/")
+    assert course.grade("in") == CLASS | {"bob": "excused"}
+
+
+def test_key_that_became_a_date_stops_the_command_without_a_copy_too(course):
+    course.gradebook.with_name(".gradebook.copy").unlink()
+    edit(course, "bob", student="03/01/2027", gradebook_row="03/01/2027")
+    assert_stops(course, "no row had '03/01/2027'")
+
+
+def test_renamed_total_is_added_again_and_named(course, capsys):
+    headings, *rows = read_rows(course.gradebook)
+    write_rows(course.gradebook, [[heading.replace("passed", "Total") for heading in headings], *rows])
+    course.grade("in")
+    assert course.read_column("passed") == course.read_column("Total") == {"ada": "1", "bob": "0"}
+    assert "there was no column passed, so it is added" in capsys.readouterr().out
+
+
 def test_override_is_named_once_when_the_verdict_under_it_changes(course, capsys):
     edit(course, "bob", cake="excused")
     assert course.hand_in("in", {"bob/b.py": PASS})["bob"] == "excused"

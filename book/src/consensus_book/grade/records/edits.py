@@ -1,7 +1,8 @@
 """Find what a teacher has changed in ``gradebook.csv``, by comparing it with a copy of what the command last wrote.
 
-The copy has the verdict under each override, and none of the teacher's columns. An edit is kept, or else it stops the
-command, or else the command names it. A gradebook from an earlier release has no copy.
+The copy has the verdict under each override, with the override in a column of its own, and none of the teacher's
+columns. An edit is kept, or else it stops the command, or else the command names it. A gradebook from an earlier
+release has no copy.
 """
 
 import re
@@ -16,6 +17,7 @@ from consensus_book.grade.records.tables import Row, Table, read_table
 from consensus_book.grade.results import VERDICTS, UsageError
 
 KEY = "gradebook_row"  # as in an exercise's table
+OVERRIDE = "{} override"  # the copy's heading, by exercise
 OWN_WORDS = frozenset({*VERDICTS.values(), DISAGREE, EARLIER, MISSING})
 NUMBER = re.compile(r"\d+(\.\d+)?(e\+?\d+)?", re.IGNORECASE)
 
@@ -31,7 +33,7 @@ class Edits:
     Attributes
     ----------
     notes : list of str
-        The edits that are undone, and the overrides whose verdict has changed.
+        The edits that are undone, and the overrides that have ended or whose verdict has changed.
     """
 
     def __init__(self, layout: Layout) -> None:
@@ -43,37 +45,47 @@ class Edits:
 
     def require_columns(self, headings: Collection[str | int], exercises: Iterable[str]) -> None:
         """Raise UsageError if the column of one of the graded `exercises` has been deleted or renamed."""
+        missing = [name for name in (*exercises, PASSED) if name not in headings]
         self._require_none(
-            [name for name in exercises if name in self._copy.headings and name not in headings],
+            [name for name in missing if name in self._copy.headings and name != PASSED],  # A total holds no edits.
             "has lost the columns of these exercises",
-            "Put the heading back, above its old cells or above empty ones. To remove an exercise, move its folder "
-            f"out of {self._layout.gradebook.parent} too.",
+            "If you renamed one, put its heading back. If you deleted it, add an empty column with that heading.\n"
+            f"To remove an exercise, move its folder out of {self._layout.gradebook.parent} too.",
         )
+        self.notes += [f"there was no column {name}, so it is added" for name in missing]
 
     def require_names(self, rows: Sequence[Row], students: Collection[str]) -> None:
         """Raise UsageError if a row that has a key may now be meant for somebody else."""
         keyed = [(to_name(row[KEY]), to_name(row[STUDENT])) for row in rows if row[KEY].strip()]
         counts, earlier = Counter(key for key, _ in keyed), Counter(to_name(row[KEY]) for row in self._copy.rows)
         problems = [f"{count} rows have {key}/" for key, count in counts.items() if 0 < earlier[key] < count]
+        # A spreadsheet can rewrite a key too, if it takes it for a date or reads the file in another encoding.
+        gone = ", ".join(f"{key}/" for key in earlier if key not in counts)
+        for text in filter(None, (row[KEY].strip() for row in rows)):
+            if to_name(text) not in students and to_name(text) not in earlier and (gone or not text.endswith("/")):
+                problems.append(f"no row had {text!r}" + (f", and none now has {gone}" if gone else ""))
         for key, name in keyed:
             if name in ("", key) or _is_same_number(name, key):
                 continue
             # A spreadsheet takes some names with a digit for dates, and may change a name's case.
             may_be_automatic = name.casefold() == key.casefold() or all(re.search(r"\d", each) for each in (name, key))
-            if name in students or not may_be_automatic:
+            if name in students or name in counts or not may_be_automatic:
                 problems.append(f"the row of {key}/ is named {name!r}")
             else:
                 self.notes.append(f"{key}: the name {name!r} is {key!r} again")
         self._require_none(
             problems,
             f"has rows whose name and {KEY} may not belong together",
-            f"If a row is for a new student, clear its {KEY} and its verdicts.\n"
-            "Otherwise, put its name back, or delete the extra row. Another name can go in a column of your own.",
+            f"If a row is for a new student, clear its {KEY}, its verdicts and its total.\n"
+            f"Otherwise, put its name and {KEY} back, or delete the extra row. Another name can go in a column of "
+            "your own.",
         )
 
     def compare(self, student: str, heading: str, cell: str, due: str) -> None:
-        """Note whether writing what is `due` in a cell would undo an edit, or changes what is under an override."""
-        last = self._last.get(student, {}).get(heading)
+        """Note whether writing what is `due` in a cell would undo an edit, or an override is affected."""
+        last, override = (self._last.get(student, {}).get(each) for each in (heading, OVERRIDE.format(heading)))
+        if override and not is_override(cell):  # It was cleared, or else a spreadsheet saved an old version.
+            self.notes.append(f"{student}, {heading}: {override!r} is gone, so {due!r} counts")
         if heading != PASSED and is_override(cell):
             if last not in (None, due):
                 self.notes.append(f"{student}, {heading}: {cell!r} stays, but the verdict went from {last} to {due}")
@@ -94,7 +106,9 @@ class Edits:
 
     def save_copy(self, rows: Sequence[Row]) -> None:
         """Replace the copy."""
-        headings = dict.fromkeys([STUDENT, KEY, *self._layout.folders, PASSED])
+        headings = dict.fromkeys(
+            [STUDENT, KEY, *self._layout.folders, PASSED, *map(OVERRIDE.format, self._layout.folders)]
+        )
         Table(self._layout.copy, {heading: heading for heading in headings}, list(rows)).save()
 
     def _require_none(self, problems: list[str], summary: str, fix: str) -> None:

@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Collection, Set
 
 from consensus_book.grade.finding.students import to_name
-from consensus_book.grade.records.edits import KEY, NUMBER, Edits, is_override
+from consensus_book.grade.records.edits import KEY, NUMBER, OVERRIDE, Edits, is_override
 from consensus_book.grade.records.grades import GradeTable
 from consensus_book.grade.records.layout import STUDENT, Layout
 from consensus_book.grade.records.standings import PASSED, Standing, list_standings
@@ -54,7 +54,7 @@ class Gradebook:
         edits = Edits(self.layout)
         table = self._read(edits)
         students = {*self.students, *expected}
-        edits.require_names(table.rows, students | {to_name(row[KEY]) for row in table.rows})
+        edits.require_names(table.rows, students)
         self._add_keys(table.rows, students)
         # A row goes if its student has no attempts left or has another row, unless the teacher has written in it.
         marked = [self._is_marked(row) for row in table.rows]
@@ -67,10 +67,11 @@ class Gradebook:
                 rows.append(updated)
             unlisted.discard(student)
         edits.require_no_conflicts()
-        table.rows = rows + [{KEY: f"{student}/", **self._describe(student)} for student in sorted(unlisted)]
+        blank: Row = dict.fromkeys(self._own_columns, "")
+        table.rows = rows + [self._update(blank | {KEY: f"{each}/"}, each, edits) for each in sorted(unlisted)]
         table.save()
         keyed = [(to_name(row[KEY]), row) for row in table.rows if row[KEY].strip()]
-        edits.save_copy([row | self._describe(student) | {PASSED: row[PASSED]} for student, row in keyed])
+        edits.save_copy([self._copy_row(row, student) for student, row in keyed])
         self.rows, self.notes = dict(keyed), edits.notes
 
     def _read(self, edits: Edits) -> Table:
@@ -97,6 +98,10 @@ class Gradebook:
         for heading in *self.columns, PASSED:
             edits.compare(student, heading, row[heading], due[heading])
         return row | due | overrides
+
+    def _copy_row(self, row: Row, student: str) -> Row:
+        overrides: Row = {OVERRIDE.format(name): row[name] for name in self.columns if is_override(row[name])}
+        return row | self._describe(student) | {PASSED: row[PASSED]} | overrides
 
     def _add_keys(self, rows: Collection[Row], names: Collection[str]) -> None:
         """Match the rows of an old gradebook, and those that the teacher has added, with their students."""

@@ -92,8 +92,8 @@ def read_table(path: Path, required: Sequence[str], optional: Sequence[str] = ()
     own = {heading.lower(): heading for heading in (*required, *optional) if heading not in first}
     headings = [own.get(heading.strip().lower(), heading) for heading in first]
     if any(headings.count(heading) != 1 for heading in required):
-        requirement = f"{path} must start with headings that are separated by commas, and have one each of"
-        raise UsageError(f"{requirement} {', '.join(required)}, got {','.join(headings)!r:.80}; {FIX}")
+        requirement = f"the first row of {path} must have one each of the headings {', '.join(required)}"
+        raise UsageError(f"{requirement}, got {','.join(headings)!r:.80}; correct that row, and {FIX}")
     table = Table(path)
     for position, heading in enumerate(headings):
         table.headings[position if heading in table.headings else heading] = heading
