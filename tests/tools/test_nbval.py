@@ -94,6 +94,7 @@ def test_nbval_accepts_other_bytes_but_not_a_figure_that_has_lost_its_narration(
     assert other != packed and run_nbval(path).returncode == 0
 
     cell.source = cell.source.replace("crash(C)", "crash(B)", 1)
+    del notebook.cells[notebook.cells.index(cell) + 1 :]  # The book's checks of that run would fail too.
     nbformat.write(notebook, path)
     result = run_nbval(path)
     assert "1 failed" in result.stdout and "Cell outputs differ" in result.stdout
