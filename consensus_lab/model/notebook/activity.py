@@ -12,7 +12,7 @@ from time import monotonic
 
 from consensus_lab.model.values.ordering import get_trial
 
-INTERVAL = 1.0  # seconds before the first report, and between the others
+INTERVAL = 1.0  # seconds from the first sign of work to the first report, and between reports
 ITEMS_PER_REPORT = 100
 
 
@@ -34,8 +34,7 @@ _activity = _Activity()
 def reporting_to(listener: Callable[[str], object] | None) -> Generator[None]:
     """Return a context in which `listener` gets this thread's reports. With None, nobody does."""
     outer = _activity.listener, _activity.started, _activity.due, _activity.simulations
-    now = monotonic()
-    _activity.listener, _activity.started, _activity.due, _activity.simulations = listener, now, now + INTERVAL, 0
+    _activity.listener, _activity.started, _activity.due, _activity.simulations = listener, monotonic(), inf, 0
     try:
         yield
     finally:
@@ -69,9 +68,12 @@ def count_through[T](items: Iterable[T], total: int, unit: str) -> Iterator[T]:
 def report_activity(detail: str = "") -> None:
     """Tell the listener what is going on, if a report is due. Inside a protocol's own code, it has to wait."""
     listener = _activity.listener
-    if listener is None or monotonic() < _activity.due or get_trial():
+    if listener is None:
         return
     now = monotonic()
+    _activity.due = min(_activity.due, now + INTERVAL)  # A quick job gets no report, however slow the imports were.
+    if now < _activity.due or get_trial():
+        return
     _activity.due = now + INTERVAL
     parts = [describe() for describe in _activity.jobs]
     if detail:

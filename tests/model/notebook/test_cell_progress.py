@@ -75,6 +75,17 @@ def test_nothing_is_reported_from_inside_a_handler(lines):
     assert lines and not any("configurations" in line for line in lines)
 
 
+def test_quick_job_gets_no_report_after_slow_imports(monkeypatch):
+    clock, lines = [0], []
+    monkeypatch.setattr(activity, "monotonic", lambda: clock[0])
+    with activity.reporting_to(lines.append):
+        for now in 5, 5.5, 7:
+            clock[0] = now
+            assert lines == []
+            simulate(VOTE)
+    assert lines and lines[0].startswith("Working for 7 s")
+
+
 def read_displays(sources, is_watched):
     """Run some cells, and return the text that the last one displays or updates."""
     messages = []
