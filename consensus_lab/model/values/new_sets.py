@@ -187,6 +187,7 @@ def with_adopted_result(method: Callable[..., Any]) -> Callable[..., Any]:
 for _cls, _built_in in (NewSet, set), (NewFrozenSet, frozenset):
     _cls.__name__ = _cls.__qualname__ = _built_in.__name__  # error messages should name the type that the user wrote
     _cls.__module__ = "builtins"
+    _cls.__sizeof__ = lambda self: self.__class__.__sizeof__(self) - type(self).__basicsize__ + set.__basicsize__
     del _cls.__slots__, _cls.__bases__[0].__slots__  # Generic code would take a set that has this for a record.
     for _name in METHODS_THAT_RETURN_A_SET:
         setattr(_cls, _name, with_adopted_result(getattr(_built_in, _name)))

@@ -2,6 +2,7 @@
 
 import marshal
 import pickle
+import sys
 from collections import defaultdict
 from copy import copy, deepcopy
 from dataclasses import dataclass, field
@@ -175,6 +176,8 @@ def sort_records_that_refer_to_each_other(votes):
     lambda votes: pformat(set(votes), width=10) == "{'blue',\n 'red'}" and not hasattr(set(votes), "__slots__"),
     lambda votes, dump=yaml.safe_dump: type(votes) in (set, list) and dump(set(votes)) == dump({*votes}),
     lambda votes: not hasattr(set(votes), "__dict__") and not hasattr(frozenset(votes), "__dict__"),
+    lambda votes: sys.getsizeof(set(votes)) == sys.getsizeof({*votes}),
+    lambda votes: sys.getsizeof(frozenset(votes)) == sys.getsizeof({*votes}),
     lambda votes: not hasattr(Vote(frozenset(votes)).value, "__dict__"),
     lambda votes: pickle.loads(pickle.dumps(defaultdict(set, a=set(votes))))["b"] == set(),
     lambda votes: type(votes) is list and isinstance(set, type) and type(set) == type(list),  # noqa: E721
