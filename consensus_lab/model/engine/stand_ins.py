@@ -101,7 +101,7 @@ class _ClassStandIn(type):
         return cls.__base__[item]
 
     def __eq__(cls, other: object) -> bool:
-        return other is cls or other is cls.__base__
+        return other is cls or other == cls.__base__
 
     def __hash__(cls) -> int:
         return hash(cls.__base__)
@@ -117,7 +117,9 @@ def _create_stand_in(original: type) -> type:
     members: dict[str, Any] = {name: with_adopted_result(getattr(original, name)) for name in names}
     if original is set:
         members["pop"] = _pop
-    return _ClassStandIn(original.__name__, (original,), members | {"__module__": "builtins"})
+    return _ClassStandIn(
+        original.__name__, (original,), members | {"__module__": "builtins", "__doc__": original.__doc__}
+    )
 
 
 FUNCTIONS = {name: _FunctionStandIn(original) for name, original in ORIGINALS.items()}

@@ -34,12 +34,14 @@ A global set keeps Python's order, because its module may have built a list or a
 # This module inspects arbitrary values, whose types are unknown.
 # pyright: reportUnknownArgumentType=false, reportUnknownMemberType=false, reportUnknownVariableType=false
 
+import copyreg
 import sys
 from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import fields, is_dataclass
 from datetime import date, time
 from enum import Enum
+from pkgutil import resolve_name
 from types import FunctionType
 from typing import Any
 
@@ -65,7 +67,7 @@ class _EqualsBuiltIn(type):
     """A metaclass whose classes equal the built-in one, so that they are in a library's table, such as PyYAML's."""
 
     def __eq__(cls, other: object) -> bool:
-        return other is cls or other is vars(cls)["__class__"]
+        return other is cls or other == vars(cls)["__class__"]
 
     def __hash__(cls) -> int:
         return hash(vars(cls)["__class__"])
@@ -85,7 +87,7 @@ class NewFrozenSet(SortedFrozenSet, metaclass=_EqualsBuiltIn):
         return "frozenset({" + ", ".join(map(repr, self)) + "})"
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return adopt, (frozenset(self),)
+        return NewFrozenSet, (list(frozenset(self)),)
 
 
 class NewSet(SortedSet, metaclass=_EqualsBuiltIn):
@@ -107,7 +109,7 @@ class NewSet(SortedSet, metaclass=_EqualsBuiltIn):
         return self._iter_in_order() if self._is_varying() else set.__iter__(self)
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return adopt, (set(self),)
+        return NewSet, (list(set(self)),)
 
     def pop(self) -> Any:
         """Remove and return the first item."""
@@ -184,13 +186,21 @@ def with_adopted_result(method: Callable[..., Any]) -> Callable[..., Any]:
     return wrapper
 
 
+def _get_built_in_size(self: Any) -> int:
+    return self.__class__.__sizeof__(self) - type(self).__basicsize__ + set.__basicsize__
+
+
 for _cls, _built_in in (NewSet, set), (NewFrozenSet, frozenset):
     _cls.__name__ = _cls.__qualname__ = _built_in.__name__  # error messages should name the type that the user wrote
     _cls.__module__ = "builtins"
-    _cls.__sizeof__ = lambda self: self.__class__.__sizeof__(self) - type(self).__basicsize__ + set.__basicsize__
+    _cls.__sizeof__ = _get_built_in_size
     del _cls.__slots__, _cls.__bases__[0].__slots__  # Generic code would take a set that has this for a record.
     for _name in METHODS_THAT_RETURN_A_SET:
         setattr(_cls, _name, with_adopted_result(getattr(_built_in, _name)))
+# Pickle would look for these classes among the built-in ones, whose names they now have.
+copyreg.pickle(
+    _EqualsBuiltIn, lambda cls: (resolve_name, (f"{__name__}:New{'Set' if cls is NewSet else 'FrozenSet'}",))
+)
 
 
 def _sort(values: Iterable[Value], is_reversed: bool) -> list[Value]:

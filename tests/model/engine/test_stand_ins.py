@@ -170,7 +170,18 @@ def sort_records_that_refer_to_each_other(votes):
     return sorted(entry.key for entry in set(entries)) == sorted(entry.key for entry in frozenset(entries))
 
 
+def look_up_a_class_in_a_table_of_ours(votes):
+    class Dumper(yaml.SafeDumper):
+        pass
+
+    Dumper.add_representer(frozenset, lambda dumper, items: dumper.represent_list(sorted(items)))
+    return yaml.dump(frozenset(votes), Dumper=Dumper) == "- blue\n- red\n"
+
+
 @pytest.mark.parametrize("is_right", [
+    look_up_a_class_in_a_table_of_ours,
+    lambda votes: yaml.dump(frozenset("a")) == "!!python/object/apply:builtins.frozenset\n- - a\n",
+    lambda votes: set.__doc__ == KIND.__doc__,
     replace_each_item,
     sort_records_that_refer_to_each_other,
     lambda votes: pformat(set(votes), width=10) == "{'blue',\n 'red'}" and not hasattr(set(votes), "__slots__"),
@@ -213,6 +224,8 @@ def import_an_installed_package(votes):
     lambda votes: type(votes) is list and not defaultdict(set) and set(votes).pop(),
     lambda votes: votes.__class__ is list and isinstance({*votes}, set) and set(votes).pop(),
     lambda votes: type(votes[0]) is type(votes[1]) and type(votes) in (list, set) and set(votes).pop(),
+    lambda votes: pickle.loads(pickle.dumps(set(votes))).pop(),
+    lambda votes: next(iter(deepcopy(pickle.loads(pickle.dumps(frozenset(votes)))))),
     lambda votes: list(map(type, votes)) and set(votes).pop(),
 ])  # fmt: skip
 def test_unrelated_line_leaves_the_check_for_ties_on(pick):
