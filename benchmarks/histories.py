@@ -67,25 +67,25 @@ def main():
     parser.add_argument("folder", type=Path)
     folder = parser.parse_args().folder
     files = json.loads((folder / "expected.json").read_text())["files"]
-    seconds, correct = Counter(), 0
+    seconds, correct = {"jepsen": Counter(), "kv": Counter()}, 0
 
-    def timed(phase, function, *arguments):
+    def timed(name, phase, function, *arguments):
         start = process_time()
         value = function(*arguments)
-        seconds[phase] += process_time() - start
+        seconds[name.partition("/")[0]][phase] += process_time() - start
         return value
 
     for name, expected in files.items():
-        history = timed("read", read_history, folder / name)
-        result = timed("check", linearize, history, Store("" if name.startswith("kv/") else "nil"))
-        explanation = timed("explain", str, result)
+        history = timed(name, "read", read_history, folder / name)
+        result = timed(name, "check", linearize, history, Store("" if name.startswith("kv/") else "nil"))
+        explanation = timed(name, "explain", str, result)
         if result.status == ("holds" if expected["linearizable"] else "violated"):
             correct += 1
         else:
             print(f"{name}: expected {expected}, got {explanation}")
     print(f"{correct} of {len(files)} results match")
-    for phase, time in [*seconds.items(), ("total", seconds.total())]:
-        print(f"{phase:8} {time:6.2f} s {time / seconds.total():5.0%}")
+    for group, phases in seconds.items():
+        print(f"{group:8}" + ", ".join(f"{phase} {time:.2f} s" for phase, time in phases.items()))
     return int(correct < len(files))
 
 

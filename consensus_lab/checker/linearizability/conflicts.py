@@ -7,7 +7,8 @@ operation may take effect or not. If even then there is no order, the subset is 
 
 from math import inf
 
-from consensus_lab.checker.linearizability.history import Operation, Specification
+from consensus_lab.checker.linearizability.history import Operation
+from consensus_lab.checker.linearizability.specification import HashableSpecification
 from consensus_lab.checker.linearizability.wing_gong import LinearizationSearch
 
 MAX_SHRINK_STATES = 50_000  # in total, for all attempts to shrink a conflict
@@ -16,7 +17,7 @@ ATTEMPT_SHARE = 4  # one attempt may use a quarter of what is left
 CHUNK_DIVISOR = 8  # each pass removes chunks that are this many times smaller than the last
 
 
-def find_minimal_conflict(failed: LinearizationSearch, machine: Specification) -> list[Operation]:
+def find_minimal_conflict(failed: LinearizationSearch, machine: HashableSpecification) -> list[Operation]:
     """Return a set of operations that contradict each other, given a `failed` search.
 
     The set is minimal unless the budget of `MAX_SHRINK_STATES` runs out.
@@ -45,7 +46,7 @@ def find_minimal_conflict(failed: LinearizationSearch, machine: Specification) -
 class _ConflictTester:
     """Tests subsets of the operations of a `failed` search, within one budget for all tests."""
 
-    def __init__(self, failed: LinearizationSearch, machine: Specification) -> None:
+    def __init__(self, failed: LinearizationSearch, machine: HashableSpecification) -> None:
         self._operations = failed.operations
         self._machine = machine
         self._reachable_states = failed.states
@@ -62,11 +63,10 @@ class _ConflictTester:
         others = [op for op in self._operations if id(op) not in chosen and _overlaps(op, start, end)]
         # If any operation was called before the subset, the machine may start in any state that the failed search saw.
         starts = [self._machine.initial] if start == self._first_call else self._reachable_states
-        max_states = len(starts) + self._budget // ATTEMPT_SHARE
-        attempt = LinearizationSearch(subset, self._machine, others, starts, max_states)
+        attempt = LinearizationSearch(subset, self._machine, others, starts)
+        attempt.run(len(starts) + self._budget // ATTEMPT_SHARE)
         self._budget -= attempt.cost
-        # `blocked` is also None if the attempt gave up, which therefore doesn't count as a conflict.
-        return attempt.blocked is not None
+        return attempt.has_failed
 
 
 def _overlaps(op: Operation, start: float, end: float) -> bool:
