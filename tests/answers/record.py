@@ -31,7 +31,7 @@ from consensus_lab import FuzzResult, StateGraph, explore, fuzz, verdict
 from consensus_lab.checker.fuzzing.fuzz import search_randomly
 from consensus_lab.model.values.text import format_count, show
 from tests.book.variables import PAGES, read_cells
-from tests.book_package.grading.answers import read_solution
+from tests.book_package.grading.answers import read_listing, read_solution
 from tools.cells import run_cell
 from tools.notebooks import BOOK
 from tools.payloads import decompress_payloads, iter_widgets
@@ -113,9 +113,7 @@ def run_exercise(name, lines):
 
 
 def run_listing(name, lines):
-    listing = LISTINGS[name]
-    sources = (cell.source for cell in read_cells(listing.chapter) if cell.cell_type == "code")
-    (original,) = (source for source in sources if re.search(rf"^class {name}\(", source, re.MULTILINE))
+    listing, original = LISTINGS[name], read_listing(name)
     edits = {"as printed": original} | {edit.name: edit.apply(original) for edit in listing.suggestions}
     for label, code in edits.items():
         grade(label, lines, exercise=name, code=code, original=original)

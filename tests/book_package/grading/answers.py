@@ -3,10 +3,12 @@
 import re
 from dataclasses import replace
 
+from consensus_book.catalog import LISTINGS
 from consensus_book.editor_requests import find_target
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.submission import find_last_protocol, load_submission
 from consensus_lab.widgets.requests.dispatch import handle_request
+from tests.book.variables import read_cells
 
 CODE = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 # The exercise that is quickest to pass, with a wrong and a right answer, for tests of what surrounds the graders.
@@ -20,6 +22,13 @@ RIGHT = WRONG.replace("broadcast(Final(value))", "send(0, Ask(value))").replace(
 def read_solution(name):
     """Return the code in an exercise's solution."""
     return "\n".join(CODE.findall(CATALOG[name].solution))
+
+
+def read_listing(name):
+    """Return the code of a listing, as its chapter prints it."""
+    sources = (cell.source for cell in read_cells(LISTINGS[name].chapter) if cell.cell_type == "code")
+    (code,) = (source for source in sources if re.search(rf"^class {name}\(", source, re.MULTILINE))
+    return code
 
 
 def load_namespace(code, name):
