@@ -34,14 +34,13 @@ A global set keeps Python's order, because its module may have built a list or a
 # This module inspects arbitrary values, whose types are unknown.
 # pyright: reportUnknownArgumentType=false, reportUnknownMemberType=false, reportUnknownVariableType=false
 
-import copyreg
 import sys
 from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import fields, is_dataclass
 from datetime import date, time
 from enum import Enum
-from pkgutil import resolve_name
+from functools import partial, update_wrapper
 from types import FunctionType
 from typing import Any
 
@@ -86,9 +85,6 @@ class NewFrozenSet(SortedFrozenSet, metaclass=_EqualsBuiltIn):
     def __repr__(self) -> str:
         return "frozenset({" + ", ".join(map(repr, self)) + "})"
 
-    def __reduce__(self) -> tuple[Any, ...]:
-        return NewFrozenSet, (list(frozenset(self)),)
-
 
 class NewSet(SortedSet, metaclass=_EqualsBuiltIn):
     """A set like `NewFrozenSet`. Items that are added once it has been iterated follow the others.
@@ -107,9 +103,6 @@ class NewSet(SortedSet, metaclass=_EqualsBuiltIn):
 
     def __iter__(self) -> Iterator[Any]:
         return self._iter_in_order() if self._is_varying() else set.__iter__(self)
-
-    def __reduce__(self) -> tuple[Any, ...]:
-        return NewSet, (list(set(self)),)
 
     def pop(self) -> Any:
         """Remove and return the first item."""
@@ -186,6 +179,16 @@ def with_adopted_result(method: Callable[..., Any]) -> Callable[..., Any]:
     return wrapper
 
 
+def _reduce(self: Any) -> tuple[Any, ...]:
+    """Return how to copy one of our sets. A library such as PyYAML writes the function's name, so that is Python's."""
+    cls = self.__class__
+    return update_wrapper(partial(_rebuild, cls), cls, ("__module__", "__name__"), ()), (list(cls(self)),)
+
+
+def _rebuild(cls: type, items: list[Value]) -> Any:
+    return adopt(cls(items))
+
+
 def _get_built_in_size(self: Any) -> int:
     return self.__class__.__sizeof__(self) - type(self).__basicsize__ + set.__basicsize__
 
@@ -193,14 +196,10 @@ def _get_built_in_size(self: Any) -> int:
 for _cls, _built_in in (NewSet, set), (NewFrozenSet, frozenset):
     _cls.__name__ = _cls.__qualname__ = _built_in.__name__  # error messages should name the type that the user wrote
     _cls.__module__ = "builtins"
-    _cls.__sizeof__ = _get_built_in_size
+    _cls.__reduce__, _cls.__sizeof__ = _reduce, _get_built_in_size
     del _cls.__slots__, _cls.__bases__[0].__slots__  # Generic code would take a set that has this for a record.
     for _name in METHODS_THAT_RETURN_A_SET:
         setattr(_cls, _name, with_adopted_result(getattr(_built_in, _name)))
-# Pickle would look for these classes among the built-in ones, whose names they now have.
-copyreg.pickle(
-    _EqualsBuiltIn, lambda cls: (resolve_name, (f"{__name__}:New{'Set' if cls is NewSet else 'FrozenSet'}",))
-)
 
 
 def _sort(values: Iterable[Value], is_reversed: bool) -> list[Value]:

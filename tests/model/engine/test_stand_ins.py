@@ -10,6 +10,7 @@ from functools import cached_property, singledispatch
 from marshal import dumps
 from pprint import pformat
 
+import cloudpickle
 import pytest
 import yaml
 from hypothesis import given
@@ -181,6 +182,7 @@ def look_up_a_class_in_a_table_of_ours(votes):
 @pytest.mark.parametrize("is_right", [
     look_up_a_class_in_a_table_of_ours,
     lambda votes: yaml.dump(frozenset("a")) == "!!python/object/apply:builtins.frozenset\n- - a\n",
+    lambda votes: pickle.loads(cloudpickle.dumps(set(votes))) == {*votes},
     lambda votes: set.__doc__ == KIND.__doc__,
     replace_each_item,
     sort_records_that_refer_to_each_other,
