@@ -17,13 +17,14 @@ from playwright.sync_api import Browser, Locator, Page, sync_playwright
 
 from consensus_book.catalog import CATALOG, LISTINGS
 from consensus_lab.widgets.figure.export import find_chromium
+from tests.book.variables import PAGES as ALL_PAGES
 from tests.book.variables import list_exercises
 from tests.book_package.grading.answers import read_listing, read_solution
 from tests.browser import CHROMIUM_FLAGS, scroll_to_widget, serve_directory
 from tests.e2e.editor import enter_code, find_exercise, open_editor
 from tools.serve import Handler
 
-PAGES = "01_consensus", "02_voting", "03_flp", "04_paxos", "05_replication", "challenges"
+PAGES = [page for page in ALL_PAGES if list_exercises(page) or any(each.chapter == page for each in LISTINGS.values())]
 TIMEOUT_MS = 300_000
 
 
