@@ -145,6 +145,34 @@ def test_draft_of_a_suggested_edit_survives_a_new_wording(site, page):
     assert download_code(editor) == "# mine" and "Reworded? (edited)" in editor.get_by_label("Start from").inner_text()
 
 
+HOLD_REQUESTS_AFTER_A_RESULT = """() => {
+    const { postMessage } = Worker.prototype;
+    Worker.prototype.postMessage = function (message) {
+        window.release = () => postMessage.call(this, message);
+        if (!document.querySelector(".cl-work .cl-result:not(:has(.cl-stale))")) release();
+    };
+}"""
+
+
+def test_new_failure_shows_at_once_and_keeps_its_step_when_the_other_lines_come(site, page):
+    load_page(page, f"{site}/book/01_consensus.html")
+    page.evaluate(HOLD_REQUESTS_AFTER_A_RESULT)
+    editor = open_editor(page, "Coordinator")
+    code = LISTINGS["Coordinator"].suggestions[0].apply(read_code(LISTINGS["Coordinator"]))
+    for comment in "# once", "# again":
+        enter_code(editor, f"{code}\n{comment}")
+        editor.get_by_role("button", name="Check").click()
+        expect(editor.locator(".cl-lines li")).to_have_count(1)
+        assert get_headline(editor) == "Agreement is violated"
+        editor.get_by_role("button", name="Previous step").click()
+        wait_for_effects(page)
+        figure, position = editor.locator(".cl-scene").element_handle(), editor.locator(".cl-position").inner_text()
+        page.evaluate("release()")
+        expect(editor.locator(".cl-lines li")).to_have_count(2)
+        expect(editor.get_by_role("button", name="Check")).to_be_visible()
+        assert figure.is_visible() and editor.locator(".cl-position").inner_text() == position
+
+
 def test_back_closes_explore_and_then_the_editor(site, page):
     page.goto(f"{site}/book/glossary.html")
     load_page(page, f"{site}/book/01_consensus.html")

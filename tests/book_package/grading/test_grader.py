@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from consensus_book.catalog import LISTINGS
 from consensus_book.exercises import CATALOG, Adversary, Case, Exercise, Schedules
 from consensus_book.grading import search
 from consensus_book.grading.adversary import FAULTS
@@ -15,6 +16,7 @@ from consensus_book.widgets import Exercise as ExerciseWidget
 from consensus_lab import Propose, System
 from consensus_lab.protocols import Coordinator
 from consensus_lab.widgets.requests.dispatch import handle_request
+from tests.book_package.grading.answers import read_listing
 from tests.book_package.grading.noted import CODE, NOTED, NotedCase
 
 IMPATIENT_E = CODE.replace(
@@ -146,6 +148,16 @@ def test_two_editors_can_take_turns(monkeypatch):
     assert replies == [{"progress": "Check 2 of 2: One script"}] * 2
     replies = [handle_request(request | {"resume": True}) for request in requests]
     assert [reply["check"]["kind"] for reply in replies] == ["passed", "violated"]
+
+
+def test_new_failure_is_sent_before_the_remaining_requirements_are_checked():
+    original = read_listing("Coordinator")
+    (edit,) = (edit for edit in LISTINGS["Coordinator"].suggestions if edit.name == "take-every-request")
+    request = {"type": "check", "exercise": "Coordinator", "code": edit.apply(original), "original": original}
+    first, early, last = (handle_request(request | {"stepwise": True, "resume": step > 0}) for step in range(3))
+    assert list(first) == ["progress"] and early["progress"].startswith("Check 3 of 3") and list(last) == ["check"]
+    assert last == handle_request(request) and len(last["check"]["lines"]) == 2
+    assert early["check"] == last["check"] | {"lines": last["check"]["lines"][:1]}
 
 
 def test_exercise_needs_a_case_and_a_known_predecessor():

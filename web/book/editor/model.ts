@@ -8,7 +8,7 @@
  * payload's `budgets` are the menus of the playground's form, so only the playground has them.
  */
 
-import { batch, computed, type ReadonlySignal, signal } from "@preact/signals";
+import { batch, computed, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import { createRef } from "preact";
 import type { Run } from "#lab/scene/run.ts";
 import { createStore } from "#lab/shared/store.ts";
@@ -16,13 +16,7 @@ import type { Handle } from "#lab/ui/mount.tsx";
 import type { Notebook, Request } from "#lab/ui/services.ts";
 import type { Ask, Tasks } from "#lab/ui/tasks.ts";
 import { isAnswered, isEdited, openDraft } from "./drafts.ts";
-import type {
-  CheckReply,
-  CheckResult,
-  ExercisePayload,
-  ProgressReply,
-  Template,
-} from "./payload.ts";
+import type { CheckReply, CheckResult, ExercisePayload, Template } from "./payload.ts";
 import { createMenus, TIME_LIMIT } from "./settings.ts";
 import { listTracedLines } from "./trace.tsx";
 
@@ -39,6 +33,8 @@ export interface Checked extends CheckResult {
   property?: string;
   settings?: string;
   isSuggested?: boolean;
+  /** The same result with the lines that came later. They must not restart its figure. */
+  latest?: Signal<CheckResult>;
 }
 /** Step k of one of a result's runs. */
 type Position = { checked: Checked; run: Run; k: number };
@@ -78,13 +74,13 @@ export function createReplayState(checked: ReadonlySignal<Checked | null>) {
 }
 
 /**
- * Run a check to its end. Python pauses before each requirement and replies with its progress,
- * which becomes the label of the request that resumes it. See grading/editor/checking.py.
+ * Run a check, and yield its result so far whenever there is one. Python pauses before each
+ * requirement, and its progress labels the request that resumes it. See grading/editor/checking.py.
  */
-async function askStepwise(ask: Ask, request: Request, label: string): Promise<CheckResult> {
-  const reply = await ask<CheckReply | ProgressReply>(request, `${label}…`);
-  if ("check" in reply) return reply.check;
-  return askStepwise(ask, { ...request, resume: true }, reply.progress);
+async function* askStepwise(ask: Ask, request: Request, label: string): AsyncIterable<CheckResult> {
+  const { check, progress } = await ask<CheckReply>(request, `${label}…`);
+  if (check) yield check;
+  if (progress) yield* askStepwise(ask, { ...request, resume: true }, progress);
 }
 
 /**
@@ -172,14 +168,17 @@ export function createModel(
       // The request is its own task key, so pressing Check again for the same code does nothing.
       const key = JSON.stringify(request);
       tasks.run(key, "check your code", async (ask) => {
+        let shown: Checked | undefined;
         try {
-          const result = await askStepwise(ask, request, MODE_LABELS[mode]);
-          checked.value = { ...result, ...subject };
-          if (isExercise) draft.value.recordCheck(request.code, result.kind === "passed");
+          for await (const result of askStepwise(ask, request, MODE_LABELS[mode])) {
+            if (shown?.why === result.why) shown.latest!.value = result;
+            else checked.value = shown = { ...result, ...subject, latest: signal(result) };
+          }
+          if (isExercise) draft.value.recordCheck(request.code, shown?.kind === "passed");
         } catch (error) {
           // Canceling removes the task at once, so one that is still pending has failed. Only a
           // failure clears the previous result.
-          if (tasks.isPending(key)) checked.value = null;
+          if (tasks.isPending(key)) checked.value = shown ?? null;
           throw error;
         }
       });

@@ -110,11 +110,8 @@ interface CheckEntry extends Entry {
   fields?: FigurePayload["fields"];
 }
 
+/** A check that has paused has `progress`, such as "Check 2 of 7: ...", and may have a result so far. */
 export interface CheckReply {
-  check: CheckResult;
-}
-
-/** The reply to a stepwise check that has paused, such as "Check 2 of 7: ...". */
-export interface ProgressReply {
-  progress: string;
+  check?: CheckResult;
+  progress?: string;
 }

@@ -24,7 +24,8 @@ function getStatus({ kind, note }: CheckResult): Status | "noted" {
 /** `children` go under the headline. */
 export function Result(props: ReplayProps & { children?: ComponentChildren }) {
   const { model, checked } = props;
-  const { headline, note, comparison, why, output, hint, stage, transcript, lines = [] } = checked;
+  const { headline, note, why, output, hint, stage, transcript } = checked;
+  const { comparison, lines = [] } = checked.latest?.value ?? checked;
   const status = getStatus(checked);
   const hasNewCode = model.hasNewCode.value;
   const isStale = hasNewCode || model.hasNewSettings.value;

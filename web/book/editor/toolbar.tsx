@@ -28,7 +28,7 @@ export function Toolbar({ model, children }: ModelProps & { children?: Component
   const { tasks, payload, menus } = model;
   const draft = model.draft.value;
   const isRunning = tasks.isPending();
-  const checked = model.checked.value;
+  const latest = model.checked.value?.latest?.value ?? model.checked.value;
   const warning = draft.origin.value === undefined ? NOT_SAVED : SAVE_FAILED;
   const checkButton = useRef<HTMLButtonElement>(null);
   const restoreButton = useRef<HTMLButtonElement>(null);
@@ -73,7 +73,7 @@ export function Toolbar({ model, children }: ModelProps & { children?: Component
         <Button icon="save" text="Download" onClick={downloadCode} />
         <Button icon="reset" text="Reset" disabled={!draft.canReset.value} onClick={reset} />
         {children}
-        <Announcement>{checked && !isRunning && summarize(checked)}</Announcement>
+        <Announcement>{latest && !isRunning && summarize(latest)}</Announcement>
       </div>
     </>
   );

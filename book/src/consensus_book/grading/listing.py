@@ -12,7 +12,7 @@ from typing import Any
 
 from consensus_book.grading.edit_comparison import describe_effect, find_divergence, is_same_code
 from consensus_book.grading.exercise import Case
-from consensus_book.grading.grader import Grader
+from consensus_book.grading.grader import Grader, get_known_failure
 from consensus_book.grading.outcome import Cards, Outcome, Requirement
 from consensus_book.grading.submission import SubmissionError
 from consensus_lab import (
@@ -129,6 +129,7 @@ class Listing:
         if not is_protocol(protocol):
             raise SubmissionError(f"Check needs a Node subclass named {self.name}. Restore that name, or Reset.")
         is_edited = not is_same_code(code, original)
+        has_known = any(map(get_known_failure, self.requirements))
         # Pair each of the reader's protocol classes with the printed class of the same name.
         originals = {cls: printed[name] for name, cls in namespace.items() if is_protocol(cls) and name in printed}
 
@@ -145,7 +146,7 @@ class Listing:
                 step = find_divergence(run, originals)
                 if step is not None:
                     shown = replace(shown, why=f"{shown.why} Your edit first matters at step {step}.", step=step)
-            return replace(shown, comparison=describe_effect(shown, outcomes, is_edited))
+            return replace(shown, comparison=describe_effect(shown, outcomes, is_edited, has_known))
 
         return Grader(self.requirements, protocol, namespace, annotate)
 

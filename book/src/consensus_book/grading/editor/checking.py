@@ -2,7 +2,8 @@
 
 One check can span several requests. The editor asks for a reply before each requirement, so that it can show progress,
 and a search that runs out of time continues when the reader presses "Search further". In between, the check is
-*paused*: its grader is kept here until a request with the same code and settings resumes it.
+*paused*: its grader is kept here until a request with the same code and settings resumes it. A new failure
+comes with the very next reply, so that the reader needn't wait for the requirements that are left.
 """
 
 from collections.abc import Iterator
@@ -88,8 +89,7 @@ def check_code(target: Target, request: CheckRequest) -> CheckReply | ProgressRe
     paused = _paused.pop(key, None)
     _discard_unfinished_searches()
     output = ""
-    protocol = None
-    system = None
+    protocol = system = progress = None
     typed = ()
     try:
         # Even a resumed check loads its code, because its replays need the source.
@@ -107,10 +107,15 @@ def check_code(target: Target, request: CheckRequest) -> CheckReply | ProgressRe
             steps = grader.check_each(request.seconds, request.fuzz_only)
         # Advancing the generator runs the check that it last announced, and announces the next. A stepwise request
         # advances it once, and any other runs it to the end.
+        had_failed = grader.has_new_failure
         for progress in steps:
             if request.stepwise:
                 _paused[key] = _PausedCheck(grader, steps)
-                return {"progress": progress}
+                if had_failed or not grader.has_new_failure:
+                    return {"progress": progress}
+                break
+        else:
+            progress = None
         outcome = grader.conclude()
         if outcome.can_resume:
             _paused[key] = _PausedCheck(grader, None)
@@ -125,14 +130,14 @@ def check_code(target: Target, request: CheckRequest) -> CheckReply | ProgressRe
         else:
             mistake = to_submission_error(error, submission.code or "")
         result = encode_error(PropertyError(mistake.why) if is_property_error(error, typed) else mistake)
-        output = output or mistake.output
+        output, progress = output or mistake.output, None
     if output:  # What a handler prints is in its step's caption.
         result["output"] = output
     if protocol:
         result["class_name"] = protocol.__name__
     if system:
         result["has_own_system"] = True
-    return {"check": result}
+    return {"check": result, "progress": progress} if progress else {"check": result}
 
 
 def _discard_unfinished_searches() -> None:

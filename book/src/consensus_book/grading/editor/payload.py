@@ -62,6 +62,7 @@ class ProgressReply(TypedDict):
     """The reply to a stepwise check that has paused, such as "Check 2 of 7: ..."."""
 
     progress: str
+    check: NotRequired[CheckResult]  # the result so far, if a new failure has just been found
 
 
 class OutcomePayload(TypedDict):
