@@ -165,12 +165,12 @@ def test_new_failure_shows_at_once_and_keeps_its_step_when_the_other_lines_come(
         expect(editor.locator(".cl-lines li")).to_have_count(1)
         assert get_headline(editor) == "Agreement is violated"
         editor.get_by_role("button", name="Previous step").click()
-        wait_for_effects(page)
-        figure, position = editor.locator(".cl-scene").element_handle(), editor.locator(".cl-position").inner_text()
+        expect(editor.locator(".cl-position")).to_have_text("3 of 4")
+        figure = editor.locator(".cl-scene").element_handle()
         page.evaluate("release()")
         expect(editor.locator(".cl-lines li")).to_have_count(2)
         expect(editor.get_by_role("button", name="Check")).to_be_visible()
-        assert figure.is_visible() and editor.locator(".cl-position").inner_text() == position
+        assert figure.is_visible() and editor.locator(".cl-position").inner_text() == "3 of 4"
 
 
 def test_back_closes_explore_and_then_the_editor(site, page):
