@@ -8,6 +8,7 @@ from copy import deepcopy
 from dataclasses import dataclass, field
 from functools import partial
 from inspect import getattr_static
+from operator import call
 from types import FunctionType
 from typing import Any
 
@@ -36,7 +37,8 @@ class HashableSpecification:
     def __init__(self, machine: Any, history: Sequence[Operation]) -> None:
         _reject_inherited_key(machine, history)
         guard = Guard([machine])
-        self._apply = partial(guard.call, machine.apply)  # which orders a new set as node 0 does
+        # The guard's `call` orders a new set as node 0 does, if the machine builds any.
+        self._apply = machine.apply if guard.call is call else partial(guard.call, machine.apply)
         self.key = _find_hint(machine, "key")
         self.initial = _freeze_state(machine.initial)
         is_read_only = _find_hint(machine, "is_read_only")
