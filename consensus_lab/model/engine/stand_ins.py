@@ -85,6 +85,8 @@ class _ClassStandIn(type):
 
     def __call__(cls: Any, /, *arguments: Any, **keywords: Any) -> Any:
         result = cls.__base__(*arguments, **keywords)
+        if cls.__base__ is frozenset and NewFrozenSet in map(type, arguments):
+            return arguments[0]  # Python doesn't copy a frozenset either.
         if cls.__base__ is not type:
             return adopt(result)
         if result is Envelope:
@@ -136,8 +138,6 @@ def make_caller(
     Also return a note on each way in which a tie can go unnoticed. `objects` are what the code can reach, by name.
     """
     names, notes = _choose_names(functions, {_get_package(value) for _, value in objects})
-    if not names.isdisjoint(SETS):
-        _teach_pprint()
     looped = {name for function in functions for name in list_looped_names(function.__code__)}
     for name, value in objects:
         if name.rpartition(".")[2] in looped and type(value) in (set, frozenset) and len(value) > 1:
@@ -196,15 +196,6 @@ def _get_package(value: Any) -> str:
     """Return the package of a module, function, class or other object."""
     owner = value if issubclass(type(value), (type, FunctionType, BuiltinFunctionType)) else type(value)
     return str(value.__name__ if type(value) is ModuleType else owner.__module__).partition(".")[0]
-
-
-def _teach_pprint() -> None:
-    """Have `pprint` wrap and sort our sets. It recognizes a set by its ``__repr__``."""
-    from pprint import PrettyPrinter
-
-    printers = vars(PrettyPrinter).get("_dispatch", {})
-    for cls in NewSet, NewFrozenSet:
-        printers[cls.__repr__] = printers.get(set.__repr__)
 
 
 def _call_with_builtins(

@@ -72,6 +72,15 @@ class _EqualsBuiltIn(type):
         return hash(vars(cls)["__class__"])
 
 
+class _Repr:
+    """A ``__repr__`` in our order that is the built-in one on the class, which is how `pprint` and Rich know a set."""
+
+    def __get__(self, items: Any, cls: type) -> Callable[..., str]:
+        if items is None:
+            return vars(cls)["__class__"].__repr__
+        return lambda: ("{}" if cls is NewSet else "frozenset({})").format(SortedSet.__repr__(items))
+
+
 class NewFrozenSet(SortedFrozenSet, metaclass=_EqualsBuiltIn):
     """A frozenset that iterates in the order of the current trial, as do the results of its operators."""
 
@@ -81,9 +90,6 @@ class NewFrozenSet(SortedFrozenSet, metaclass=_EqualsBuiltIn):
     def __iter__(self) -> Iterator[Any]:
         items = self._order = getattr(self, "_order", None) or _sort(frozenset.__iter__(self), False)
         return reversed(items) if len(items) > 1 and _is_reversed() else iter(items)
-
-    def __repr__(self) -> str:
-        return "frozenset({" + ", ".join(map(repr, self)) + "})"
 
 
 class NewSet(SortedSet, metaclass=_EqualsBuiltIn):
@@ -196,7 +202,7 @@ def _get_built_in_size(self: Any) -> int:
 for _cls, _built_in in (NewSet, set), (NewFrozenSet, frozenset):
     _cls.__name__ = _cls.__qualname__ = _built_in.__name__  # error messages should name the type that the user wrote
     _cls.__module__ = "builtins"
-    _cls.__reduce__, _cls.__sizeof__ = _reduce, _get_built_in_size
+    _cls.__reduce__, _cls.__sizeof__, _cls.__repr__ = _reduce, _get_built_in_size, _Repr()
     del _cls.__slots__, _cls.__bases__[0].__slots__  # Generic code would take a set that has this for a record.
     for _name in METHODS_THAT_RETURN_A_SET:
         setattr(_cls, _name, with_adopted_result(getattr(_built_in, _name)))

@@ -15,6 +15,7 @@ import pytest
 import yaml
 from hypothesis import given
 from hypothesis import strategies as st
+from rich.pretty import pretty_repr
 
 from consensus_lab import Agreement, Node, System, always, explore, fuzz, simulate
 from consensus_lab.model.values import new_sets
@@ -184,6 +185,9 @@ def look_up_a_class_in_a_table_of_ours(votes):
     lambda votes: yaml.dump(frozenset("a")) == "!!python/object/apply:builtins.frozenset\n- - a\n",
     lambda votes: pickle.loads(cloudpickle.dumps(set(votes))) == {*votes},
     lambda votes: set.__doc__ == KIND.__doc__,
+    lambda votes: frozenset(items := frozenset(votes)) is items,
+    lambda votes: pretty_repr(set(votes[:1]), max_width=5) == "{\n    'red'\n}",
+    lambda votes: pretty_repr(frozenset(votes[:1]), max_width=5) == "frozenset({\n    'red'\n})",
     replace_each_item,
     sort_records_that_refer_to_each_other,
     lambda votes: pformat(set(votes), width=10) == "{'blue',\n 'red'}" and not hasattr(set(votes), "__slots__"),
@@ -229,6 +233,10 @@ def import_an_installed_package(votes):
     lambda votes: pickle.loads(pickle.dumps(set(votes))).pop(),
     lambda votes: next(iter(deepcopy(pickle.loads(pickle.dumps(frozenset(votes)))))),
     lambda votes: list(map(type, votes)) and set(votes).pop(),
+    lambda votes: next(iter(frozenset(frozenset(votes)))),
+    lambda votes: repr(set(votes)),
+    lambda votes: f"{frozenset(votes)}",
+    lambda votes: pretty_repr(set(votes)),
 ])  # fmt: skip
 def test_unrelated_line_leaves_the_check_for_ties_on(pick):
     report = explore(count_with(pick), properties=[Agreement()]).results
