@@ -47,6 +47,7 @@ ORIGINALS: dict[str, Any] = {"max": max, "min": min, "sorted": sorted}
 BUILT_IN_CLASSES = BUILT_IN_DICTS | {NewSet: set, SortedSet: set, NewFrozenSet: frozenset, SortedFrozenSet: frozenset}
 NAMING_OPERATIONS = ("LOAD_ATTR", "CONVERT_VALUE", "FORMAT_SIMPLE")  # as in ``type(x).__name__`` and ``f"{type(x)}"``
 SERIALIZERS = frozenset({"jsonpickle", "marshal"})  # They reject a subclass of `set`.
+OUR_PACKAGES = "consensus_lab", "consensus_book"
 SETS = "set", "frozenset"
 CONTAINERS = frozenset({"list", "tuple", "dict", *SETS})
 
@@ -160,8 +161,11 @@ def _choose_names(functions: Collection[FunctionType], packages: set[str]) -> tu
     codes = [undo_assertion_rewriting(function.__code__) for function in functions]
     names = {name for code in codes for name in list_keyed_calls(code) if name in FUNCTIONS}
     names |= {name for code in codes for name in list_globals(code) if name in CLASSES}
+    imported = {package for code in codes for package in list_imported_packages(code)}
+    if any(map(_is_unscanned, imported)):
+        names.add("set")  # That module may have a tie of its own.
     notes: list[str] = []
-    for excluded, reason in _iter_exclusions(functions, codes, names, packages) if names else ():
+    for excluded, reason in _iter_exclusions(functions, codes, names, packages, imported) if names else ():
         if lost := sorted(names.intersection(excluded) - {"type"}):
             calls = join_words(f"{name}(...)" for name in lost)
             notes.append(f"Ties in {calls} aren't checked, because the code {reason}")
@@ -170,26 +174,29 @@ def _choose_names(functions: Collection[FunctionType], packages: set[str]) -> tu
 
 
 def _iter_exclusions(
-    functions: Collection[FunctionType], codes: list[CodeType], names: set[str], packages: set[str]
+    functions: Collection[FunctionType], codes: list[CodeType], names: set[str], packages: set[str], imported: set[str]
 ) -> Iterator[tuple[Iterable[str], str]]:
     """Yield the names whose stand-ins some code might notice, with the reason and its fix."""
-    imported = {package for code in codes for package in list_imported_packages(code)}
     for package in sorted(SERIALIZERS & (imported | packages)):
         yield SETS, f"uses {package}, which accepts only Python's own sets; sort each set before picking from it"
-    for package in sorted(imported - sys.stdlib_module_names - {"consensus_lab", "consensus_book"}):
-        if not is_installed(package):  # The scan can't reach that code, which may test for the exact class.
-            yield SETS, f"imports {package or 'a module'} inside a function; import it at the top of the file"
+    for package in filter(_is_unscanned, sorted(imported)):  # That code may test for the exact class.
+        yield SETS, f"imports {package or 'a module'} inside a function; import it at the top of the file"
     tested = {name for code in codes for name in list_identity_tests(code)}
     for name in sorted(tested & names):  # The real `type` would reveal the other classes.
         yield CLASSES if name == "type" else [name], f"tests `is {name}`; use isinstance or =="
     attributes = {name for code in codes for name in list_names(code)}
-    if "type" in names or "__class__" in attributes:
-        # A class that is passed as a value may end up in ``type(x) is kind``.
+    if "type" in names or {"__class__", "__origin__", "get_origin"} & attributes:
+        # A class that is passed as a value may end up in ``type(x) is kind``, or in ``get_origin(hint) is kind``.
         passed = {name for code in codes for name in list_uncalled_globals(code) if name in CLASSES}
         classes = [set, frozenset, type]
         if passed and ({"is_", "is_not"} & attributes or any(may_test_identity(each, classes) for each in functions)):
             reason = f"passes {min(passed)} as a value and may compare it with `is`; use isinstance or =="
             yield CLASSES if "type" in passed else passed, reason
+
+
+def _is_unscanned(package: str) -> bool:
+    """Return whether a package that a function imports is the user's own, whose code the scan can't reach."""
+    return not (package in sys.stdlib_module_names or package in OUR_PACKAGES or is_installed(package))
 
 
 def _get_package(value: Any) -> str:

@@ -42,7 +42,7 @@ from datetime import date, time
 from enum import Enum
 from functools import partial, update_wrapper
 from types import FunctionType
-from typing import Any
+from typing import Any, SupportsIndex
 
 from consensus_lab.model.introspection.new_types import FrozenDict, Sentinel
 from consensus_lab.model.introspection.source import is_written_by_dataclass
@@ -108,7 +108,7 @@ class NewSet(SortedSet, metaclass=_EqualsBuiltIn):
         self._keeps_own_order = False  # as a set of numbers does
 
     def __iter__(self) -> Iterator[Any]:
-        return self._iter_in_order() if self._is_varying() else set.__iter__(self)
+        return self._iter_in_order(len(self)) if self._is_varying() else set.__iter__(self)
 
     def pop(self) -> Any:
         """Remove and return the first item."""
@@ -120,8 +120,9 @@ class NewSet(SortedSet, metaclass=_EqualsBuiltIn):
             self._keeps_own_order = not _has_varying_item(set(self))
         return bool(self) and not self._keeps_own_order
 
-    def _iter_in_order(self) -> Iterator[Any]:
-        size = len(self)
+    def _iter_in_order(self, size: int) -> Iterator[Any]:
+        if len(self) != size:
+            raise RuntimeError("Set changed size during iteration")
         is_reversed = _is_reversed() if size > 1 else self._was_reversed
         stack = self._stack if self._stack and is_reversed == self._was_reversed else []
         while stack and stack[-1] not in self:
@@ -185,9 +186,11 @@ def with_adopted_result(method: Callable[..., Any]) -> Callable[..., Any]:
     return wrapper
 
 
-def _reduce(self: Any) -> tuple[Any, ...]:
-    """Return how to copy one of our sets. A library such as PyYAML writes the function's name, so that is Python's."""
+def _reduce(self: Any, protocol: SupportsIndex = 2) -> tuple[Any, ...]:
+    """Return how to copy one of our sets. PyYAML, with protocol 2, writes the function's name, so it gets Python's."""
     cls = self.__class__
+    if protocol != 2:
+        return adopt, (cls(self),)
     return update_wrapper(partial(_rebuild, cls), cls, ("__module__", "__name__"), ()), (list(cls(self)),)
 
 
@@ -202,7 +205,8 @@ def _get_built_in_size(self: Any) -> int:
 for _cls, _built_in in (NewSet, set), (NewFrozenSet, frozenset):
     _cls.__name__ = _cls.__qualname__ = _built_in.__name__  # error messages should name the type that the user wrote
     _cls.__module__ = "builtins"
-    _cls.__reduce__, _cls.__sizeof__, _cls.__repr__ = _reduce, _get_built_in_size, _Repr()
+    _cls.__reduce__ = _cls.__reduce_ex__ = _reduce
+    _cls.__sizeof__, _cls.__repr__ = _get_built_in_size, _Repr()  # pyright: ignore[reportAttributeAccessIssue]
     del _cls.__slots__, _cls.__bases__[0].__slots__  # Generic code would take a set that has this for a record.
     for _name in METHODS_THAT_RETURN_A_SET:
         setattr(_cls, _name, with_adopted_result(getattr(_built_in, _name)))

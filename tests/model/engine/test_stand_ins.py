@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from functools import cached_property, singledispatch
 from marshal import dumps
 from pprint import pformat
+from typing import get_origin
 
 import cloudpickle
 import pytest
@@ -180,8 +181,21 @@ def look_up_a_class_in_a_table_of_ours(votes):
     return yaml.dump(frozenset(votes), Dumper=Dumper) == "- blue\n- red\n"
 
 
+def change_a_set_before_its_iterator_starts(votes):
+    iterator = iter(items := set(votes))
+    items.add("green")
+    try:
+        next(iterator)
+    except RuntimeError as error:
+        return "changed size" in str(error)
+
+
 @pytest.mark.parametrize("is_right", [
     look_up_a_class_in_a_table_of_ours,
+    change_a_set_before_its_iterator_starts,
+    lambda votes: any(get_origin(set[str]) is kind for kind in (list, set)),
+    lambda votes: any(frozenset[str].__origin__ is kind for kind in (tuple, frozenset)),
+    lambda votes: len(pickle.dumps(set(votes))) < 128,
     lambda votes: yaml.dump(frozenset("a")) == "!!python/object/apply:builtins.frozenset\n- - a\n",
     lambda votes: pickle.loads(cloudpickle.dumps(set(votes))) == {*votes},
     lambda votes: set.__doc__ == KIND.__doc__,
@@ -234,6 +248,8 @@ def import_an_installed_package(votes):
     lambda votes: next(iter(deepcopy(pickle.loads(pickle.dumps(frozenset(votes)))))),
     lambda votes: list(map(type, votes)) and set(votes).pop(),
     lambda votes: next(iter(frozenset(frozenset(votes)))),
+    lambda votes: pickle.loads(pickle.dumps(set(votes), 2)).pop(),
+    lambda votes: get_origin(set[str]) is not list and set(votes).pop(),
     lambda votes: repr(set(votes)),
     lambda votes: f"{frozenset(votes)}",
     lambda votes: pretty_repr(set(votes)),
@@ -241,6 +257,12 @@ def import_an_installed_package(votes):
 def test_unrelated_line_leaves_the_check_for_ties_on(pick):
     report = explore(count_with(pick), properties=[Agreement()]).results
     assert "broke a tie" in report["Agreement"].reason and not report.notes
+
+
+def leave_the_tie_to_a_module_that_is_imported_late(votes):
+    from tests.model.plurality import most_common as imported_late
+
+    return imported_late(votes)
 
 
 COLORS = {"red", "blue"}
@@ -252,6 +274,7 @@ NAMES = list(COLORS)
     (lambda votes: is_exactly(set(votes), set) and min(votes), "passes set as a value"),
     (lambda votes: dumps(set(votes)) and min(votes), "uses marshal"),
     (lambda votes: ask_a_module_that_is_imported_late(votes) and min(votes), "imports tests inside a function"),
+    (leave_the_tie_to_a_module_that_is_imported_late, "imports tests inside a function"),
     (lambda votes: [color for color in COLORS] == NAMES, "Only one order of the set COLORS"),  # noqa: C416
     (lambda votes: sum(len(color) for color in COLORS), "Only one order of the set COLORS"),
 ])  # fmt: skip
