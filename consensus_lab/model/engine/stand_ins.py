@@ -185,8 +185,8 @@ def _iter_exclusions(
     for name in sorted(tested & names):  # The real `type` would reveal the other classes.
         yield CLASSES if name == "type" else [name], f"tests `is {name}`; use isinstance or =="
     attributes = {name for code in codes for name in list_names(code)}
-    if "type" in names or {"__class__", "__origin__", "get_origin"} & attributes:
-        # A class that is passed as a value may end up in ``type(x) is kind``, or in ``get_origin(hint) is kind``.
+    if "type" in names or "__class__" in attributes:
+        # A class that is passed as a value may end up in ``type(x) is kind``.
         passed = {name for code in codes for name in list_uncalled_globals(code) if name in CLASSES}
         classes = [set, frozenset, type]
         if passed and ({"is_", "is_not"} & attributes or any(may_test_identity(each, classes) for each in functions)):

@@ -78,7 +78,8 @@ class _Repr:
     def __get__(self, items: Any, cls: type) -> Callable[..., str]:
         if items is None:
             return vars(cls)["__class__"].__repr__
-        return lambda: ("{}" if cls is NewSet else "frozenset({})").format(SortedSet.__repr__(items))
+        template = "{}" if cls is NewSet else "frozenset({})"
+        return lambda: template.format(SortedSet.__repr__(items))
 
 
 class NewFrozenSet(SortedFrozenSet, metaclass=_EqualsBuiltIn):

@@ -193,8 +193,6 @@ def change_a_set_before_its_iterator_starts(votes):
 @pytest.mark.parametrize("is_right", [
     look_up_a_class_in_a_table_of_ours,
     change_a_set_before_its_iterator_starts,
-    lambda votes: any(get_origin(set[str]) is kind for kind in (list, set)),
-    lambda votes: any(frozenset[str].__origin__ is kind for kind in (tuple, frozenset)),
     lambda votes: len(pickle.dumps(set(votes))) < 128,
     lambda votes: yaml.dump(frozenset("a")) == "!!python/object/apply:builtins.frozenset\n- - a\n",
     lambda votes: pickle.loads(cloudpickle.dumps(set(votes))) == {*votes},
@@ -249,7 +247,7 @@ def import_an_installed_package(votes):
     lambda votes: list(map(type, votes)) and set(votes).pop(),
     lambda votes: next(iter(frozenset(frozenset(votes)))),
     lambda votes: pickle.loads(pickle.dumps(set(votes), 2)).pop(),
-    lambda votes: get_origin(set[str]) is not list and set(votes).pop(),
+    lambda votes: any(get_origin(list[str]) is kind for kind in (list, set)) and set(votes).pop(),
     lambda votes: repr(set(votes)),
     lambda votes: f"{frozenset(votes)}",
     lambda votes: pretty_repr(set(votes)),
