@@ -43,7 +43,7 @@ class NodeStateBuilder:
         if after == before:
             return None
         self._latest[node] = after
-        return {**after, "fields": [field for field in after["fields"] if field not in before["fields"]]}
+        return {**after, "fields": [field for field in after["fields"] if _has_changed(field, before, after)]}
 
     def _build(self, step: int, node: int) -> NodeState:
         """Return the full state of `node` after `step`."""
@@ -55,10 +55,10 @@ class NodeStateBuilder:
             extras["vote"] = view_model.get_vote(step, node)
         if timers := self._list_timers(step, node):
             extras["timers"] = timers
-        fields = [
-            Field(name, view_model.print_field(name, contents, view_model.system.classes[node]))
-            for name, contents in view_model.get_fields(step, node).items()
-        ]
+        cls, values = view_model.system.classes[node], view_model.get_fields(step, node)
+        if texts := view_model.write_collections(values, cls):
+            extras["texts"] = texts
+        fields = [Field(name, view_model.print_field(name, value, cls)) for name, value in values.items()]
         return {"state": shape, "value": value, "status": status, **extras, "fields": fields}
 
     def _choose_shape_and_value(self, step: int, node: int) -> tuple[NodeShape, str | None]:
@@ -108,6 +108,12 @@ class NodeStateBuilder:
             Timer(show(timer.name), round(_get_time(run, timer.set_at), 3), _find_deadline(run, timer))
             for timer in self._timers[node]
         ]
+
+
+def _has_changed(field: Field, before: NodeState, after: NodeState) -> bool:
+    """Return whether a field looks different. Only its text has the order of a dict."""
+    old_text, new_text = (state.get("texts", {}).get(field.name) for state in (before, after))
+    return field not in before["fields"] or old_text != new_text
 
 
 def _get_time(run: Run, step: int) -> float:

@@ -37,12 +37,13 @@ class Moment(NamedTuple):
         The text of the numbered step. If it is empty, the step gets an automatic caption.
     focus : list of str or None, optional
         What the caption is about: nodes (``"C"``), fields (``"C.promised"``), log entries (``"C.log[2]"``) and
-        messages (``"Accept"`` or ``"A -> C Accept"``) that are in flight or have arrived since the previous moment.
-        Of several with the same type and link, only the latest counts. ``"C: tosses a coin"`` also tags the node with
-        some words, and ``"C: crashed | asleep"`` has different words for each of two runs. A space-time diagram then
-        has only these labels and these nodes' notes, and without a focus it has them all. The other views draw no other
-        messages. There, it defaults to the node that takes the step, and the message that it receives or else those it
-        sends. If it is None for all the moments, they draw every message, as in a figure without captions.
+        messages (``"Accept"`` or ``"A -> C Accept"``) that are in flight, or have arrived since the previous moment
+        or, for the first, since the start. Of several with the same type and link, only the latest counts.
+        ``"C: tosses a coin"`` also tags the node with some words, and ``"C: crashed | asleep"`` has different words for
+        each of two runs. A space-time diagram then has only these labels and these nodes' notes, and without a focus it
+        has them all. A timeline labels no other messages, and the other views draw no others. There, it defaults to the
+        node that takes the step, and the message that it receives or else those it sends. If it is None for all the
+        moments, they draw every message, as in a figure without captions.
     line : str, optional
         Part of a line of code that ran in this step, for the code strip to show.
     observed : bool, default False
@@ -95,7 +96,7 @@ def _find_passages(run: Run, side: int, narration: Sequence[Moment], properties:
     # A passage begins where the previous one ends. The first covers only its own step or, if its condition is "start",
     # all of the opening proposals.
     start = 0 if conditions[0] == "start" else max(steps[0] - 1, 0)
-    return [Passage(run, since, step) for since, step in pairwise([start, *steps])]
+    return [Passage(run, *ends, is_first=index == 0) for index, ends in enumerate(pairwise([start, *steps]))]
 
 
 def _check_focus(moment: Moment, sides: Sequence[Passage]) -> None:

@@ -49,6 +49,14 @@ def read_commands(request: Request, run: Run) -> list[Value]:
     return [decode_value(command, classes) for command in commands]
 
 
+def read_fields(request: Request) -> list[list[str] | None]:
+    """Return the fields that the author has chosen for each node. The run's JSON carries them along."""
+    fields = request["run"].get("fields")
+    if not isinstance(fields, list):
+        return []
+    return [names if isinstance(names, list) else None for names in fields]
+
+
 def _read_run(request: Request, context: Context, length: int) -> Run:
     """Replay the first `length` events of the request's run."""
     data = request.get("run")

@@ -25,6 +25,7 @@ export interface Run extends Omit<Scene, "messages" | "valency">, StepTimes {
   displayStart: number;
   displayEnd: number;
   hasCrashes: boolean;
+  isLiteral: boolean;
   /** The state of each node after k steps, by k and then by node. */
   states: NodeState[][];
   /** The outcomes that are still possible after k steps, if known. */
@@ -72,6 +73,7 @@ export function indexScene(scene: Scene, times: StepTimes = buildTimeline(scene.
     displayStart: displayTimes[0],
     displayEnd: Math.max(displayTimes[stepCount], horizon ?? -Infinity) + TAIL,
     hasCrashes: steps.some(({ kind }) => kind === "crash"),
+    isLiteral: !!scene.run?.literal,
     states: listStates(scene),
     valency: listValencies(scene),
     messages,
@@ -156,20 +158,27 @@ export const formatMessage = ({ label, content }: Message) =>
 /** Return whether a message has been sent after k steps, and neither delivered nor lost. */
 export const isInFlight = ({ sent, end }: Message, k: number) => sent <= k && k < (end ?? Infinity);
 
-export type Outcome = "received" | "ignored" | "rejected" | "lost";
+export type Outcome = "received" | "idle" | "ignored" | "rejected" | "lost";
 
 /**
- * Return what has become of a message after k steps, or null if it hasn't ended. It is "ignored" if
- * its delivery had no effect, and "rejected" if it was answered with a refusal.
+ * Return what has become of a message after k steps, or null if it hasn't ended. It is "rejected" if
+ * it was answered with a refusal. If its delivery had no effect, it is "ignored", or in a literal
+ * run, where that would be a guess, "idle".
  */
-export function getOutcome({ steps }: Run, { end, fate }: Message, k = Infinity): Outcome | null {
+export function getOutcome(
+  { steps, isLiteral }: Run,
+  { end, fate }: Message,
+  k = Infinity,
+): Outcome | null {
   if (end === null || end > k) return null;
   if (fate === "drop") return "lost";
-  return steps[end - 1].stopped ?? "received";
+  const { stopped = "received" } = steps[end - 1];
+  return isLiteral && stopped === "ignored" ? "idle" : stopped;
 }
 
 /** Return whether a message was lost, ignored or rejected. This has nothing to do with stops. */
-export const isStopped = (outcome: Outcome | null) => outcome !== null && outcome !== "received";
+export const isStopped = (outcome: Outcome | null) =>
+  outcome === "lost" || outcome === "ignored" || outcome === "rejected";
 
 /** Return the node of each step in which a timer fires. */
 export const listTimeouts = ({ steps }: Pick<Scene, "steps">) =>

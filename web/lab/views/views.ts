@@ -12,7 +12,7 @@ import { createLogs } from "./logs/logs.ts";
 import { NetworkView } from "./network/network.ts";
 import { createRing } from "./ring/ring.ts";
 import { SpacetimeView } from "./spacetime/spacetime.ts";
-import type { Context, Display, View } from "./view.ts";
+import { isDiagram, type Context, type Display, type View } from "./view.ts";
 
 const MAX_CARDS = 5;
 const MAX_VOTERS_AS_CARDS = 3;
@@ -36,11 +36,10 @@ export function chooseView(scenes: Scene[]): Display["view"] {
 
 /** Create the view that the context asks for, or else the one that suits its run. */
 export function createView(context: Context): View {
-  const name = context.view ?? chooseBoard(context.run);
-  const view =
-    name === "spacetime" || name === "ballots"
-      ? new SpacetimeView(context)
-      : new NetworkView(context, BOARDS[name](context));
+  const board = (context.view ?? chooseBoard(context.run)) as keyof typeof BOARDS;
+  const view = isDiagram(context)
+    ? new SpacetimeView(context)
+    : new NetworkView(context, BOARDS[board](context));
   view.el.classList.toggle("detailed", !!context.isDetailed);
   return view;
 }

@@ -10,6 +10,7 @@ from consensus_lab.model.values.snapshots import freeze, strict_equal
 from consensus_lab.protocols.raft.history import has_history
 from consensus_lab.viz.scene.captions.changes import Changed, narrow_change
 from consensus_lab.viz.scene.logs import has_log
+from consensus_lab.viz.scene.printing.phrases import shorten_output
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 
@@ -68,7 +69,7 @@ def list_facts(view_model: RunViewModel, step: int) -> list[Fact]:
         return []
     node = event.node
     before, after = run.configurations[step - 1 : step + 1]
-    output = [Printed(line) for line in run.output(step).splitlines()]
+    output = [Printed(line) for line in shorten_output(run.output(step))]
     if after.failure(node):
         return [*output]
     facts: list[Fact] = [Stopped(stop == "rejected")] if (stop := view_model.find_stop(step)) else []
@@ -93,7 +94,14 @@ def list_start_facts(view_model: RunViewModel, node: int) -> list[Fact]:
     names = view_model.get_card_fields(node) or fields
     changed = {name: defaults.get(name) for name in names if not strict_equal(fields[name], defaults.get(name))}
     timers = [Timed("starts", timer) for timer in view_model.run.configurations[0].timers(node)]
-    return [*_iter_results(view_model, 0, node, changed), *timers]
+    return omit_hidden(view_model, node, [*_iter_results(view_model, 0, node, changed), *timers])
+
+
+def omit_hidden(view_model: RunViewModel, node: int, facts: list[Fact]) -> list[Fact]:
+    """Leave out the facts about fields that the author has hidden."""
+    return [
+        fact for fact in facts if not (isinstance(fact, (Changed, Recovered)) and view_model.is_hidden(node, fact.name))
+    ]
 
 
 def _iter_results(view_model: RunViewModel, step: int, node: int, changed: dict[str, Value]) -> Iterator[Fact]:
@@ -106,9 +114,7 @@ def _iter_results(view_model: RunViewModel, step: int, node: int, changed: dict[
     known = len(view_model.get_state(step - 1, node).decisions) if step else 0
     yield from map(Decided, state.decisions[known:])
     run = view_model.run
-    envelopes = (
-        run.reaction(step).envelopes if step else [each.envelope for each in run.message_records if not each.sent]
-    )
+    envelopes = (run.reaction(step) if step else run.list_starts()[node]).envelopes
     if sent := tuple((each.receiver, each.message) for each in envelopes if each.sender == node != each.receiver):
         yield Sent(sent)
 

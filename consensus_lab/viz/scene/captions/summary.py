@@ -32,4 +32,7 @@ def summarize_step(view_model: RunViewModel, step: int) -> StepSummary:
             if not view_model.system.classes[event.node].decides:  # It isn't a step toward a decision.
                 verb = f"sets {after.held.field} to"
         return {"effect": f"{verb} {shorten(after.held.label, MAX_LABEL)}", "mark": "vote"}
-    return {"effect": stop} if (stop := view_model.find_stop(step)) else {}
+    stop = view_model.find_stop(step)
+    if stop == "ignored" and view_model.is_literal:
+        return {"effect": "no change"}
+    return {"effect": stop} if stop else {}

@@ -24,6 +24,7 @@ from consensus_lab.viz.scene.captions.facts import (
     Stopped,
     Timed,
     list_start_facts,
+    omit_hidden,
 )
 from consensus_lab.viz.scene.printing.phrases import get_field_verbs, join_phrases, shorten, spell
 from consensus_lab.viz.scene.printing.printer import MAX_ITEMS
@@ -85,6 +86,12 @@ class Writer:
             return f"{trigger}. {self._name} {failure}." + (f" It {self.join(facts)}." if facts else "")
         if not facts:
             return f"{trigger}. {'It had no state to lose' if isinstance(event, Restart) else 'Nothing changes'}."
+        if self._view_model.is_literal and self._view_model.find_stop(self._step) == "ignored":
+            output = [fact for fact in facts if isinstance(fact, Printed)]
+            return f"{trigger}. It {self.join(output)}, and nothing changes." if output else f"{trigger}. Nothing changes."
+        facts = omit_hidden(self._view_model, self._node, facts)
+        if not facts:
+            return f"{trigger}."
         if self._is_brief and not isinstance(event, Restart):
             return f"{self.join(facts, trigger)}."
         return f"{trigger}. It {self.join(facts)}."

@@ -9,6 +9,8 @@ from consensus_lab.model.values.text import join_words
 FIRST_STRONG_ISOLATE = "\u2068"
 POP_DIRECTIONAL_ISOLATE = "\u2069"
 MAX_QUOTED_VALUE = 80  # characters, in a sentence
+MAX_OUTPUT_LINES = 3  # of what one step prints
+MAX_OUTPUT = 160  # characters, in all of those lines
 NUMBERS = "zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"
 
 
@@ -48,6 +50,19 @@ def spell(number: int) -> str:
 def format_float(number: float) -> str:
     """Round a number to six decimal places, or to six significant digits if it is less than one."""
     return str(round(number, 6) if abs(number) >= 1 else float(f"{number:.6g}"))
+
+
+def shorten_output(output: str) -> list[str]:
+    """Return the first lines of what a step printed, without blank ones. If any text is cut, an ellipsis ends them.
+
+    >>> shorten_output("one\\n\\n  two\\nthree\\nfour\\n")
+    ['one', 'two', 'three…']
+    """
+    lines = [" ".join(line.split()) for line in output.splitlines() if line.strip()]
+    text = "\n".join(lines[:MAX_OUTPUT_LINES])
+    if len(lines) > MAX_OUTPUT_LINES:
+        text += "…"
+    return shorten(text, MAX_OUTPUT).splitlines()
 
 
 def shorten(text: str, limit: int | None = MAX_QUOTED_VALUE) -> str:

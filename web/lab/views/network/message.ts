@@ -80,6 +80,7 @@ export function createMessage(context: Context, board: Board, message: Message, 
       isInFocus && "focus",
       !hasPill && "bare",
       isStopped(outcome) && "stopped",
+      outcome === "idle" && "idle",
       id === frame.hovered?.msg && "hovered",
     );
 

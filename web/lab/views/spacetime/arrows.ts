@@ -5,6 +5,7 @@
  *
  *   Outcome                         The arrow ends               In a
  *   received                        just before the lifeline     tip
+ *   idle: it changes nothing        likewise, and is pale        tip
  *   ignored or rejected             a little earlier             bar
  *   lost, or its receiver is gone   short of the lifeline        cross
  *   none: the run ends first        short of the lifeline        ring, after a dashed line
@@ -12,16 +13,15 @@
  * All lengths are in pixels.
  */
 
-import { getOutcome, type Outcome, type Run } from "../../scene/run.ts";
+import { getOutcome, isStopped, type Outcome, type Run } from "../../scene/run.ts";
 import type { Message } from "../../scene/types.ts";
 import { classes, round } from "../../shared/values.ts";
 import { square } from "../boxes.ts";
 import { getDistance, mixPoints, toDegrees } from "../curves.ts";
 import { crossPath, getArrowTip } from "../glyphs.ts";
 import { attrs, circle, g, path, svg, translate } from "../svg.ts";
-import type { Context } from "../view.ts";
 import type { Rows } from "./coordinates.ts";
-import type { Stroke } from "./placement.ts";
+import { crosses, type Stroke } from "./placement.ts";
 
 /** The gap between the arrow's end and the receiver's lifeline, if the message arrives. */
 const GAP_BEFORE = { tip: 5, bar: 11 };
@@ -33,6 +33,8 @@ const BAR_PATH = "M0-7V7";
 const CROSS_RADIUS = 3.5;
 const RING_RADIUS = 3;
 const TIP_SIZE = 8;
+const MARK_CLEARANCE = 2.5; // from a mark to a tip or a bar
+const END_CLEARANCE = 7; // from the end of an arrow to another from the same event
 
 /** Return the step at which a node crashes for good, if it does. */
 export function findFinalCrash({ states, steps, stepCount }: Run, node: number) {
@@ -41,13 +43,23 @@ export function findFinalCrash({ states, steps, stepCount }: Run, node: number) 
 }
 
 /** Return how a message's arrow ends. One to a node that stays down is as good as lost. */
-export function findEnding({ run, isSparse }: Context, message: Message): Outcome | null {
-  const isDoomed = !isSparse && run.states[run.stepCount][message.to].state === "crashed";
+export function findEnding(run: Run, message: Message): Outcome | null {
+  const isDoomed = run.states[run.stepCount][message.to].state === "crashed";
   return getOutcome(run, message) ?? (isDoomed ? "lost" : null);
 }
 
-/** Return the points at which a message's arrow starts and ends, given the x of each. */
-export function traceArrow(run: Run, { toY }: Rows, message: Message, x: number, endX: number) {
+/**
+ * Return the points at which a message's arrow starts and ends, given the x of each. In a literal
+ * run, it stops outside the mark of its delivery, which has some `radius`.
+ */
+export function traceArrow(
+  run: Run,
+  { toY }: Rows,
+  message: Message,
+  x: number,
+  endX: number,
+  radius = 0,
+) {
   const start = { x, y: toY(message.from) };
   const target = { x: endX, y: toY(message.to) };
   const outcome = getOutcome(run, message);
@@ -55,16 +67,24 @@ export function traceArrow(run: Run, { toY }: Rows, message: Message, x: number,
     const lift = outcome ? LIFT.cross : LIFT.ring;
     return { start, end: { x: endX, y: target.y + lift * Math.sign(message.from - message.to) } };
   }
-  const gap = outcome === "received" ? GAP_BEFORE.tip : GAP_BEFORE.bar;
+  const least = isStopped(outcome) ? GAP_BEFORE.bar : GAP_BEFORE.tip;
+  const gap = run.isLiteral ? Math.max(least, radius + MARK_CLEARANCE) : least;
   return { start, end: mixPoints(target, start, gap / getDistance(start, target)) };
 }
 
 export const getTipBox = ({ end }: Stroke) => square(end, TIP_SIZE);
 
+/** Return whether two arrows leave one event, and one of them seems to go on as the other. */
+export function isAlong(a: Stroke, b: Stroke) {
+  const passesEnd = (stroke: Stroke, { end }: Stroke) =>
+    crosses(stroke, square(end, 0), END_CLEARANCE);
+  return a.start.x === b.start.x && a.start.y === b.start.y && (passesEnd(a, b) || passesEnd(b, a));
+}
+
 export function drawArrow(message: Message, stroke: Stroke, outcome: Outcome | null) {
   return g(
     // `data-m` tells a click which message it is on, and `data-slot` chooses the color.
-    attrs({ class: classes("message", outcome === "ignored" && "ignored") }),
+    attrs({ class: classes("message", (outcome === "ignored" || outcome === "idle") && outcome) }),
     attrs({ "data-m": message.id, "data-slot": message.slot }),
     path(outcome ? "arrow" : "arrow.open", toPath(stroke)),
     drawEnd(outcome, stroke, message),
@@ -95,6 +115,7 @@ function drawEnd(outcome: Outcome | null, { start, end }: Stroke, message: Messa
   const turned = { transform: `${upright.transform}rotate(${angle})scale(${END_SCALE})` };
   switch (outcome) {
     case "received":
+    case "idle":
       return path("tip", getArrowTip(message.slot), turned);
     case "ignored":
     case "rejected":

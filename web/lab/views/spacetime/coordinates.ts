@@ -4,14 +4,48 @@
  * too long for the picture, it shows a window onto them. All lengths are in pixels.
  */
 
-import type { Focus, Message, Violation } from "../../scene/types.ts";
+import type { Run } from "../../scene/run.ts";
+import type { Focus, Message, NodeState, Violation } from "../../scene/types.ts";
 import type { Box } from "../boxes.ts";
 import type { Context } from "../view.ts";
+import type { Item } from "./item.ts";
 import type { TextBlock } from "./lines.ts";
+import type { FieldRow } from "./margin_fields.ts";
+import type { Phase } from "./phases.ts";
 import type { Stroke } from "./placement.ts";
 
 /** How far a mark or a text may extend to the left of the lifelines. */
 export const BLEED = 8;
+export const AXIS_HEIGHT = 26;
+
+/** All that differs between the labeled diagram, the timeline, and the timeline of ballots. */
+export interface Scheme {
+  /** The class of its picture. */
+  name: string;
+  /** The least distance from the cursor to the end of a window that hides the future. */
+  lookahead: number;
+  listPhases(run: Run): Phase[];
+  /** Return the rows under a node's name. */
+  listFields(context: Context, node: number, state: NodeState): FieldRow[];
+  arrange(context: Context, room: Room): Spacing & Rows;
+  listItems(context: Context, layout: Layout): Item[];
+  /** `showsTimes` is whether the reader has asked for it. */
+  hasAxis(run: Run, showsTimes?: boolean): boolean;
+  listTicks(viewport: Viewport): [time: number, x: number][];
+  /** Draw what a caption is about, clear of the diagram's own labels that are `shown`. */
+  drawFocus(viewport: Viewport, shown: Label[]): Record<"arrows" | "labels", SVGElement[]>;
+}
+
+/** What a scheme has to fit in. */
+export interface Room {
+  /** Of the window. */
+  width: number;
+  /** Of the words under the last node's name, and of the badge of a violation. */
+  lastNodeHeight: number;
+  badgeHeight: number;
+  phases: Phase[];
+  violation?: Violation;
+}
 
 /** Where the steps and the arrows are. Each x is a distance from the start of the lifelines. */
 export interface Spacing {
@@ -45,6 +79,8 @@ export interface Rows {
 }
 
 export interface Layout extends Spacing, Rows {
+  scheme: Scheme;
+  phases: Phase[];
   width: number;
   height: number;
   /** The nodes' names, truncated to fit. */
@@ -70,6 +106,8 @@ export interface Viewport extends Context {
   layout: Layout;
   k: number;
   focus: Focus;
+  /** Whether the author has given that focus, which then hides the other labels. */
+  isNarrowed: boolean;
   left: number;
   right: number;
 }

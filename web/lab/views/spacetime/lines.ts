@@ -10,8 +10,9 @@ const FONT_SIZE = 12;
 const BASELINE = 11.8;
 const SPACE = 3.4; // between the parts of a line
 const MIN_VALUE_WIDTH = 120; // so that an ordinary word is never broken
+const NOTE_PADDING = { width: 10, height: 0 };
 /** By class, as in spacetime.css. */
-const WEIGHTS = { strong: 650, plain: 450, muted: 400 };
+const WEIGHTS = { printed: 600, strong: 650, plain: 450, muted: 400 };
 
 export type Part = [style: keyof typeof WEIGHTS, text: string];
 export type Line = Part[];
@@ -69,6 +70,16 @@ export const measureLines = (ruler: Ruler, lines: Line[], padding: Size): TextBl
   width: Math.max(...lines.map((line) => measureLine(ruler, line))) + padding.width,
   height: TEXT_HEIGHT * lines.length + padding.height,
 });
+
+/** Measure a note, if it has any pairs. Printed lines come first, and each wraps by itself. */
+export function measureNote(ruler: Ruler, pairs: Line[], width: number, maxLines: number) {
+  if (!pairs.length) return;
+  const printed = pairs.filter(([[style]]) => style === "printed");
+  const others = pairs.slice(printed.length);
+  const lines = wrapPairs(ruler, printed, width, Math.max(maxLines, printed.length + 1));
+  lines.push(...wrapPairs(ruler, others, width, Math.max(maxLines - lines.length, 1)));
+  return measureLines(ruler, lines, NOTE_PADDING);
+}
 
 /** Draw lines, centered on the origin. */
 export const drawLines = (lines: Line[]) =>

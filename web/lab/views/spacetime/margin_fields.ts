@@ -1,4 +1,4 @@
-/* Draws the words under each node's name: its role and, in a sparse diagram, its current fields. */
+/* Draws the words under each node's name: its role and, on a timeline, its current fields. */
 
 import { chipsText, isBlank } from "../../scene/chips.ts";
 import type { Chips, NodeState } from "../../scene/types.ts";
@@ -6,17 +6,24 @@ import { classes } from "../../shared/values.ts";
 import { drawChips } from "../chips.ts";
 import { isFieldNamed } from "../nodes.ts";
 import { attrs, g, svg, translate } from "../svg.ts";
-import { isSpacedByLabels, type Display } from "../view.ts";
+import type { Display } from "../view.ts";
 import type { Viewport } from "./coordinates.ts";
 
 const ROLE_FIELDS = ["role", "is_leader"];
 
-/** Return the rows under a node's name. A crashed node has no role, and any node may take one over. */
+export interface FieldRow {
+  name: string;
+  chips: Chips;
+}
+
+/** Return the row of the role that the author has given to a node, if any. */
+export const listRoles = ({ roles }: Display, node: number): FieldRow[] =>
+  roles?.[node] ? [{ name: "", chips: [{ word: roles[node] }] }] : [];
+
+/** Return a node's role and fields. A crashed node has no role, and any node may take one over. */
 export function listFields(display: Display, node: number, state: NodeState) {
-  const { fields, roles } = display;
-  const rows: { name: string; chips: Chips }[] = [];
-  if (roles?.[node]) rows.push({ name: "", chips: [{ word: roles[node] }] });
-  if (isSpacedByLabels(display)) return rows; // Its notes have the fields.
+  const { fields } = display;
+  const rows = listRoles(display, node);
   const values = new Map(state.fields);
   const roleFields = ROLE_FIELDS.filter((name) => fields?.some((names) => names?.includes(name)));
   for (const name of new Set([...(fields?.[node] ?? []), ...roleFields])) {
@@ -42,7 +49,7 @@ export function drawFields(viewport: Viewport, node: number) {
   const bottom = node + 1 < run.nodeCount ? layout.toY(node + 1) - 8 : layout.height;
   const elements = [];
   let y = layout.toY(node) + 12 + layout.idDrop;
-  for (const { name, chips } of listFields(viewport, node, run.states[k][node])) {
+  for (const { name, chips } of layout.scheme.listFields(viewport, node, run.states[k][node])) {
     const { el, width, height } = drawChips(viewport, chips, layout.fieldWidth);
     if (y + height > bottom) continue;
     const isNamed = isFieldNamed(focus.fields, node, name);

@@ -1,9 +1,10 @@
 /* Brackets ranges of steps in the space-time diagram. All lengths are in pixels. */
 
+import type { Run } from "../../scene/run.ts";
 import { bisect, EPSILON } from "../../scene/timeline.ts";
 import type { Link } from "../../scene/types.ts";
 import { attrs, path, svg } from "../svg.ts";
-import { isSpacedByLabels, type Context } from "../view.ts";
+import type { Context } from "../view.ts";
 import type { Layout } from "./coordinates.ts";
 import type { Item } from "./item.ts";
 
@@ -12,13 +13,14 @@ const BRACKET = { top: 38, bottom: 43, baseline: 33, lineHeight: 15 };
 export const PHASE_HEIGHT = BRACKET.bottom;
 
 /** A range of steps. An outage `isAround` its steps, since it begins and ends between two. */
-type Phase = [first: number, last: number, label: string, isAround?: boolean];
+export type Phase = [first: number, last: number, label: string, isAround?: boolean];
 
-/** Return a counterexample's cycle, or else the author's phases, or else the network's outages. */
-export function findPhases(context: Context): Phase[] {
-  const { run } = context;
-  if (run.annotation) return [[...run.annotation.cycle, "repeats forever"]];
-  if (run.phases || !isSpacedByLabels(context)) return run.phases ?? [];
+/** Return a counterexample's cycle, or else the author's phases, if there are any. */
+export const findPhases = ({ annotation, phases }: Run): Phase[] | undefined =>
+  annotation ? [[...annotation.cycle, "repeats forever"]] : phases;
+
+/** Return the steps during each outage of the network. */
+export function findOutages(run: Run) {
   return (run.run?.outages ?? []).flatMap(([start, end, links]): Phase[] => {
     const first = run.simulatedTimes.findIndex((time) => time >= start);
     const last = bisect(run.simulatedTimes, (end ?? Infinity) - EPSILON);
@@ -41,9 +43,9 @@ function nameOutage(names: string[], links: Link[]) {
 export const measurePhase = ({ ruler }: Context, label: string) => ruler.width(label, 13, 600) + 10;
 
 /** List a bracket over each phase. */
-export function listPhases(context: Context, { xs, length, axis }: Layout) {
+export function listPhases(context: Context, { phases, xs, length, axis }: Layout) {
   const { top, bottom, baseline, lineHeight } = BRACKET;
-  return findPhases(context).map(([first, last, label, isAround], index): Item => {
+  return phases.map(([first, last, label, isAround], index): Item => {
     function draw() {
       const left = isAround ? (xs[first] + (xs[first - 1] ?? 0)) / 2 : xs[first] + 1.5;
       const right = isAround

@@ -3,7 +3,7 @@
  *
  * The diagram itself is still. A frame only moves the cursor, a veil that hides the future to its
  * right, and the window if the run is too long to fit. layout.ts decides where everything goes,
- * items.ts lists what to draw, and focus_labels.ts adds what a caption is about.
+ * and chooses the scheme that lists what to draw and adds what a caption is about.
  */
 
 import { getFocus } from "../../scene/focus.ts";
@@ -12,12 +12,10 @@ import { pluralize } from "../../shared/text.ts";
 import { clamp, classes, createId } from "../../shared/values.ts";
 import { createCache } from "../cache.ts";
 import { attrs, g, move, path, setChildren, setText, svg, translate } from "../svg.ts";
-import { isSpacedByLabels, type Context, type Frame, type View } from "../view.ts";
+import type { Context, Frame, View } from "../view.ts";
 import { drawKey } from "./ballots.ts";
 import { BLEED, type Layout, type Viewport } from "./coordinates.ts";
-import { drawChoice, drawFocusedArrows, drawFocusLabels } from "./focus_labels.ts";
 import type { Item } from "./item.ts";
-import { listItems } from "./items.ts";
 import { isShown } from "./labels.ts";
 import { layOutDiagram } from "./layout.ts";
 import { drawFields } from "./margin_fields.ts";
@@ -28,7 +26,6 @@ import { drawBadge } from "./violation.ts";
 
 // In pixels.
 const MARGIN = 2; // above the diagram
-const LOOKAHEAD = 140; // from the cursor to the end of a window that hides the future
 const OVERHANG = 10; // of the window, past the end of the lifelines
 const DESCRIPTION = "Space-time diagram: one line per node, with time running left to right";
 
@@ -56,7 +53,7 @@ export class SpacetimeView implements View {
 
   constructor(context: Context) {
     const layout = layOutDiagram(context);
-    const { width, height, names, left, right, axis, toY } = layout;
+    const { scheme, width, height, names, left, right, axis, toY } = layout;
     const { lifelines, timers, arrows, marks, labels } = this.#layers;
     this.#context = context;
     this.#layout = layout;
@@ -64,8 +61,8 @@ export class SpacetimeView implements View {
     // Leave room for the notes of the current step.
     const notes = layout.labels.filter(({ messages, step }) => step && !messages.length);
     const reach = notes.map(({ box, step }) => box.x + box.width / 2 - layout.xs[step]);
-    this.#lookahead = reach.reduce((a, b) => Math.max(a, b), LOOKAHEAD);
-    this.#findItems = createSpanIndex(listItems(context, layout), context.run.stepCount);
+    this.#lookahead = reach.reduce((a, b) => Math.max(a, b), scheme.lookahead);
+    this.#findItems = createSpanIndex(scheme.listItems(context, layout), context.run.stepCount);
     this.#veil = svg("rect.veil", attrs({ y: MARGIN, width, height: height - MARGIN }));
     this.#cursor = g(
       !context.isDetailed && names.map((_, node) => path("guide", `M11 ${toY(node)}H${width}`)),
@@ -74,7 +71,7 @@ export class SpacetimeView implements View {
     this.#edges = { earlier: drawEdge(layout, -1), later: drawEdge(layout, 1) };
     this.el = svg(
       "svg",
-      attrs({ class: classes("cl-time", isSpacedByLabels(context) && "labeled") }),
+      attrs({ class: classes("cl-time", scheme.name, context.run.isLiteral && "literal") }),
       attrs({ viewBox: `0 0 ${width} ${height}`, height }),
       attrs({ role: "group", "aria-label": DESCRIPTION }),
       names.map((_, node) => drawName(context, layout, node)),
@@ -91,9 +88,8 @@ export class SpacetimeView implements View {
 
   follow(u: number) {
     const { left, right, toX } = this.#layout;
-    const { isSparse, isDetailed } = this.#context;
     const half = (right - left) / 2;
-    const ahead = isSparse || isDetailed ? half : Math.min(this.#lookahead, half);
+    const ahead = this.#context.isDetailed ? half : Math.min(this.#lookahead, half);
     return clamp(toX(u) + ahead - 2 * half, 0, this.panRange);
   }
 
@@ -155,33 +151,28 @@ export class SpacetimeView implements View {
 
   #showFocus(k: number, frame: Frame) {
     const context = this.#context;
-    const { run, view, isDetailed } = context;
+    const { run, isDetailed } = context;
     const { stops = [], pan, showsTimes } = frame;
     const layout = this.#layout;
     const focus = frame.focus ?? getFocus(run, stops, k);
     // Lay it out for the window at the stop, or at the step, so that it holds still within a step.
     const start = pan ?? this.follow(stops.find((stop) => stop.k === k)?.u ?? run.displayTimes[k]);
     const right = start + layout.right - layout.left + 6;
-    const viewport: Viewport = { ...context, layout, k, focus, left: start + 2 - BLEED, right };
+    const isNarrowed = !!findNarrowing(frame, k);
+    const left = start + 2 - BLEED;
+    const viewport: Viewport = { ...context, layout, k, focus, isNarrowed, left, right };
 
-    const hasAxis = (showsTimes && run.seed !== null) || !isSpacedByLabels(context);
+    const hasAxis = layout.scheme.hasAxis(run, showsTimes);
     this.el.classList.toggle("timed", hasAxis);
     if (hasAxis !== this.#axis.hasChildNodes())
       setChildren(this.#axis, hasAxis ? drawAxis(layout) : []);
     this.#ticks = hasAxis ? drawTicks(viewport, this.#ticks) : new Map();
     const labels = [...this.#ticks.values()];
-    if (view === "ballots") {
-      labels.push(...drawChoice(viewport));
-    } else if (!isDetailed) {
-      // At the end of a run, the last step is no more important than the others.
-      const isPlain = k === run.stepCount && !context.isSparse && !findNarrowing(frame, k);
-      setChildren(this.#focus.arrows, isPlain ? [] : drawFocusedArrows(viewport));
-      labels.push(
-        ...drawFocusLabels(
-          viewport,
-          [...this.#items.keys()].flatMap(({ label }) => label ?? []),
-        ),
-      );
+    if (!isDetailed || context.view === "ballots") {
+      const shown = [...this.#items.keys()].flatMap(({ label }) => label ?? []);
+      const drawn = layout.scheme.drawFocus(viewport, shown);
+      setChildren(this.#focus.arrows, drawn.arrows);
+      labels.push(...drawn.labels);
     }
     setChildren(this.#focus.labels, [...labels, ...drawBadge(viewport)]);
     setChildren(

@@ -5,17 +5,16 @@
  */
 
 import { bisect } from "../../scene/timeline.ts";
-import type { Violation } from "../../scene/types.ts";
 import { round } from "../../shared/values.ts";
 import { mix } from "../curves.ts";
 import type { Context } from "../view.ts";
-import type { Label, Rows, Spacing } from "./coordinates.ts";
-import { measureLines, wrapPairs, type Line } from "./lines.ts";
-import { findPhases, measurePhase } from "./phases.ts";
+import type { Label, Room, Rows, Spacing } from "./coordinates.ts";
+import { measureLines, measureNote, wrapPairs, type Line } from "./lines.ts";
+import { measurePhase } from "./phases.ts";
 import { Sweep, type Texts } from "./sweep.ts";
 import { writeDiagram, type Wording } from "./wording.ts";
 
-const PADDING = { label: { width: 12, height: 4 }, note: { width: 10, height: 0 } };
+const LABEL_PADDING = { width: 12, height: 4 };
 /** `wrap` is the width of a text, and `patience` is as in sweep.ts. */
 const STYLES = [
   { wrap: 200, patience: 120 },
@@ -37,14 +36,13 @@ interface Heights {
 }
 
 function measureTexts({ ruler }: Context, wording: Wording, wrap: number, maxLines: number): Texts {
-  const measure = (pairs: Line[], padding: typeof PADDING.note) =>
-    measureLines(ruler, wrapPairs(ruler, pairs, wrap, maxLines), padding);
-  const measureNote = (pairs: Line[]) => (pairs.length ? measure(pairs, PADDING.note) : undefined);
+  const measureLabel = (pairs: Line[]) =>
+    measureLines(ruler, wrapPairs(ruler, pairs, wrap, maxLines), LABEL_PADDING);
   return {
-    initial: wording.initial.map(measureNote),
-    notes: wording.notes.map(measureNote),
+    initial: wording.initial.map((pairs) => measureNote(ruler, pairs, wrap, maxLines)),
+    notes: wording.notes.map((pairs) => measureNote(ruler, pairs, wrap, maxLines)),
     fans: wording.fans.map((fans) =>
-      fans.map(({ messages, pairs }) => ({ messages, text: measure(pairs, PADDING.label) })),
+      fans.map(({ messages, pairs }) => ({ messages, text: measureLabel(pairs) })),
     ),
   };
 }
@@ -52,12 +50,10 @@ function measureTexts({ ruler }: Context, wording: Wording, wrap: number, maxLin
 export function spaceByLabels(
   context: Context,
   heights: Heights,
-  width: number,
-  violation?: Violation,
+  { width, phases, violation }: Room,
 ): Spacing & Rows {
   const { run } = context;
   const wording = writeDiagram(context, violation);
-  const phases = findPhases(context);
 
   function attempt({ wrap, patience }: typeof LONG_RUN_STYLE) {
     const texts = measureTexts(context, wording, wrap, heights.maxLines);

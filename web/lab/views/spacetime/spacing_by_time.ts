@@ -1,54 +1,134 @@
 /*
- * Spaces the steps of a sparse diagram, or of a timeline of ballots, by their display times (see
+ * Places the steps, arrows and printed words of a timeline by their display times (see
  * scene/timeline.ts). A long run shows a window of some steps at a time. All lengths are in pixels.
  */
 
 import type { Run } from "../../scene/run.ts";
 import { TAIL } from "../../scene/timeline.ts";
 import type { Message } from "../../scene/types.ts";
-import { clamp, round } from "../../shared/values.ts";
+import { clamp, groupBy, round } from "../../shared/values.ts";
+import { square } from "../boxes.ts";
 import { mixPoints } from "../curves.ts";
 import type { Context } from "../view.ts";
-import { traceArrow } from "./arrows.ts";
-import type { Rows, Spacing } from "./coordinates.ts";
+import { findFinalCrash, isAlong, traceArrow } from "./arrows.ts";
+import { BLEED, type Label, type Rows, type Spacing } from "./coordinates.ts";
+import { measureNote } from "./lines.ts";
+import { measureMark } from "./marks.ts";
+import { Placer, type Stroke } from "./placement.ts";
+import { listNotePlaces } from "./places.ts";
+import { quote } from "./wording.ts";
 
-const WINDOW_STEPS = 80;
-const MAX_WHOLE_STEPS = 110; // A run that is only a little longer than the window is shown whole.
-/** A message that never arrives is drawn as if its trip would take this much display time. */
-const UNDELIVERED_DURATION = 0.95;
-/** The fraction of the trip that the arrow covers, if the message doesn't arrive. */
-const FRACTION_COVERED = { undelivered: 0.72, lost: 0.58 };
+const FULL_MARGINS = 5; // A run with less display time than this gets less before and after it too.
+/** The display time and the share of the way of a message that is drawn only while it is in focus. */
+const STUB = { duration: 0.95, fraction: 0.72 };
+const SHIFTS = [0, 14, -14, 28, -28]; // of the end of an arrow that never arrives, to clear the others
+const NOTE = { width: 140, maxLines: 2 };
 
-export function spaceByTime({ run, view }: Context, rows: Rows, width: number): Spacing {
-  const { displayTimes, displayStart, displayEnd } = run;
-  const isWindowed = view !== "ballots" && run.stepCount > MAX_WHOLE_STEPS;
-  const span = isWindowed ? findMedianSpan(run, WINDOW_STEPS) : displayEnd - displayStart;
-  const warp = isWindowed ? (u: number) => u : equalizePhases(run);
-  const toX = (u: number) => round(((warp(u) - displayStart) * width) / span);
-
-  function trace(message: Message) {
-    const { sent, end, to, fate } = message;
-    const guess = Math.min(displayTimes[sent] + UNDELIVERED_DURATION, displayEnd);
-    const endX = toX(end === null ? guess : displayTimes[end]);
-    const stroke = traceArrow(run, rows, message, toX(displayTimes[sent]), endX);
-    if (fate === "deliver") return stroke;
-    const fraction = fate ? FRACTION_COVERED.lost : FRACTION_COVERED.undelivered;
-    return { ...stroke, end: mixPoints(stroke.start, { x: endX, y: rows.toY(to) }, fraction) };
+/** Return the x of each display time, such that the whole run or `windowSteps` of it fill a width. */
+export function scaleTime(run: Run, width: number, windowSteps: number | null) {
+  const { displayStart, displayEnd } = run;
+  const end = displayEnd - TAIL;
+  const marginScale = end > 0 ? Math.min(end / FULL_MARGINS, 1) : 1;
+  const equalize = windowSteps ? (u: number) => u : equalizePhases(run);
+  function warp(u: number) {
+    const within = clamp(u, 0, end);
+    return equalize(within) + marginScale * (u - within);
   }
-  const traveling = view === "ballots" ? [] : run.messages.filter(({ from, to }) => from !== to);
-  const arrows = new Map(traveling.map((message) => [message, trace(message)]));
-  return { length: toX(displayEnd), toX, arrows, labels: [] };
+  const whole = warp(displayEnd) - warp(displayStart);
+  // On a linear axis, the median may be 0.
+  const span = windowSteps
+    ? clamp(findMedianSpan(run, windowSteps), marginScale * TAIL, whole)
+    : whole;
+  const toX = (u: number) => round(((warp(u) - warp(displayStart)) * width) / span);
+  return { length: toX(displayEnd), toX };
 }
+
+/** Return the arrow of each message. One that never arrives takes as long as most others do. */
+export function traceArrows(
+  run: Run,
+  rows: Rows,
+  toX: Spacing["toX"],
+  isAlwaysDrawn: (message: Message) => boolean,
+) {
+  const xs = run.displayTimes.map(toX);
+  const length = toX(run.displayEnd);
+  const traveling = run.messages.filter(({ from, to }) => from !== to);
+  const delivered = traveling.filter(({ fate }) => fate === "deliver");
+  const trip = findMedian(delivered.map(({ sent, end }) => xs[end!] - xs[sent])) ?? length / 8;
+  const crashes = run.names.map((_, node) => findFinalCrash(run, node));
+  // Steps at one time share a place, where the largest mark covers the others.
+  const places = groupBy([...run.steps.keys()], (i) => `${run.steps[i].node} ${xs[i + 1]}`);
+
+  function traceDelivery(message: Message) {
+    const endX = xs[message.end!];
+    const radii = places.get(`${message.to} ${endX}`)!.map((i) => measureMark(run, i + 1));
+    return traceArrow(run, rows, message, xs[message.sent], endX, Math.max(...radii));
+  }
+  function traceStub({ from, to, sent }: Message): Stroke {
+    const start = { x: xs[sent], y: rows.toY(from) };
+    const x = toX(Math.min(run.displayTimes[sent] + STUB.duration, run.displayEnd));
+    return { start, end: mixPoints(start, { x, y: rows.toY(to) }, STUB.fraction) };
+  }
+  function traceLoss(message: Message, others: Stroke[]) {
+    const x = xs[message.sent];
+    const earliest = xs[message.end ?? crashes[message.to] ?? run.stepCount];
+    const ideal = message.end === null ? Math.max(x + trip, earliest) : earliest;
+    const strokes = SHIFTS.map((shift) =>
+      traceArrow(run, rows, message, x, clamp(ideal + shift, Math.max(x, earliest), length)),
+    );
+    return strokes.find((stroke) => !others.some((each) => isAlong(stroke, each))) ?? strokes[0];
+  }
+
+  const arrows = new Map(delivered.map((message) => [message, traceDelivery(message)]));
+  for (const siblings of groupBy(traveling, ({ sent, from }) => `${sent} ${from}`).values())
+    for (const message of siblings.filter(({ fate }) => fate !== "deliver")) {
+      const others = siblings.flatMap((each) => arrows.get(each) ?? []);
+      arrows.set(message, isAlwaysDrawn(message) ? traceLoss(message, others) : traceStub(message));
+    }
+  return arrows;
+}
+
+/** Return a note for what each step printed, if there is room beside its mark. */
+export function placeOutput(
+  { run, ruler }: Context,
+  rows: Rows,
+  { length, toX, arrows }: Omit<Spacing, "labels">,
+) {
+  const prints = [
+    ...(run.output ?? []).map((output, node) => ({ step: 0, node, output })),
+    ...run.steps.map(({ node, output = [] }, i) => ({ step: i + 1, node, output })),
+  ].filter(({ output }) => output.length);
+  if (!prints.length) return [];
+  const getMark = (step: number, node: number) => ({
+    x: toX(run.displayTimes[step]),
+    y: rows.toY(node),
+  });
+  const lifelines = run.names.map((_, node) => rows.toY(node));
+  const placer = new Placer(lifelines, { left: -BLEED, top: rows.ceiling, bottom: rows.floor });
+  for (const stroke of arrows.values()) placer.strokes.add(stroke);
+  for (const [i, { node }] of run.steps.entries())
+    placer.boxes.add(square(getMark(i + 1, node), 2 * measureMark(run, i + 1)));
+
+  return prints.flatMap(({ step, node, output }): Label[] => {
+    const text = measureNote(ruler, quote(output), NOTE.width, NOTE.maxLines)!;
+    const places = listNotePlaces(getMark(step, node), text, 0);
+    const box = placer.find(
+      text,
+      places.filter(({ x }) => x + text.width / 2 <= length),
+    )?.box;
+    if (box) placer.boxes.add(box);
+    return box ? [{ text, box, step, node, messages: [] }] : [];
+  });
+}
+
+const findMedian = (numbers: number[]) =>
+  numbers.toSorted((a, b) => a - b).at(Math.floor(numbers.length / 2));
 
 /** Return the median display time covered by a number of consecutive steps. */
-function findMedianSpan(run: Run, stepCount: number) {
-  const spans = run.displayTimes
-    .slice(0, -stepCount)
-    .map((start, k) => run.displayTimes[k + stepCount] - start);
-  spans.sort((a, b) => a - b);
-  const median = spans[Math.floor(spans.length / 2)];
-  return clamp(median, TAIL, run.displayEnd - run.displayStart); // On a linear axis, it may be 0.
-}
+const findMedianSpan = ({ displayTimes }: Run, stepCount: number) =>
+  findMedian(
+    displayTimes.slice(0, -stepCount).map((start, k) => displayTimes[k + stepCount] - start),
+  )!;
 
 /**
  * Return a map of display time that makes the phases equally long, so a quick one stays legible.

@@ -12,7 +12,7 @@ import type { Run } from "../../scene/run.ts";
 import type { Message, Violation } from "../../scene/types.ts";
 import { groupBy } from "../../shared/values.ts";
 import { square, type Box } from "../boxes.ts";
-import { findFinalCrash, getTipBox, traceArrow } from "./arrows.ts";
+import { findFinalCrash, getTipBox, isAlong, traceArrow } from "./arrows.ts";
 import { BLEED, type Label, type Rows } from "./coordinates.ts";
 import type { TextBlock } from "./lines.ts";
 import { findActor, measureMark } from "./marks.ts";
@@ -26,7 +26,7 @@ import {
   type Stroke,
 } from "./placement.ts";
 import { isAcross, listFanPlaces, listLabelPlaces, listNotePlaces, NOTE_GAPS } from "./places.ts";
-import { listCulprits, RING_RADIUS } from "./violation.ts";
+import { listRings, RING_RADIUS } from "./violation.ts";
 
 const MIN_GAP = 6; // between any two steps
 const EVENT_GAP = 18; // between two steps of one node
@@ -34,6 +34,7 @@ const CLEAR = 6; // from an event to an arrow that passes its lifeline
 const SLANT = { base: 12, perRow: 8 }; // the least width of an arrow
 const TAIL = 20; // after the last step
 const STRIDE = 6;
+const DETOUR = 90; // how far an arrow's end may move to leave the line of another
 
 export interface FanText {
   messages: Message[];
@@ -71,7 +72,13 @@ class Draft {
   arrow?: [Message, Stroke];
   /** Whether no text would cover another's arrow. */
   isTidy = true;
+  /** Whether its arrow has a line of its own. */
+  isApart = true;
 
+  /** How bad it is, where 0 is faultless. */
+  get rank() {
+    return (this.isApart ? 0 : 2) + (this.isTidy ? 0 : 1);
+  }
   get boxes() {
     return [...this.events, ...this.tips, ...this.labels.map(({ label }) => label.box)];
   }
@@ -92,6 +99,7 @@ export class Sweep {
   /** The x at which everything has ended. */
   length = 0;
   readonly #setting: Setting;
+  readonly #ringedSteps: number[];
   readonly #placer: Placer;
   readonly #events = new Strips(getSides);
   /** By node, the least x of its next mark, which must not be under the note of another. */
@@ -101,9 +109,10 @@ export class Sweep {
   readonly #fanLabels = new Map<FanText, Entry>();
 
   constructor(setting: Setting) {
-    const { run, rows, texts, getMinX } = setting;
+    const { run, rows, texts, violation, getMinX } = setting;
     const lifelines = run.names.map((_, node) => rows.toY(node));
     this.#setting = setting;
+    this.#ringedSteps = violation ? listRings(run, violation) : [];
     this.#placer = new Placer(lifelines, { left: -BLEED, top: rows.ceiling, bottom: rows.floor });
     this.#freeXs = lifelines.map(() => EVENT_GAP);
     for (const fan of texts.fans.flat())
@@ -159,20 +168,21 @@ export class Sweep {
   }
 
   #addStep(k: number, start: number) {
-    const { run, rows, texts, violation } = this.#setting;
+    const { run, rows, texts } = this.#setting;
     const step = run.steps[k - 1];
     const message = run.messages[step?.msg ?? -1];
     const isEnding = message?.end === k && this.#fans.has(message);
     const node = step && findActor(run, step);
     const hasMark = k > 0 && step.kind !== "drop";
-    const ringed = violation?.violated === k ? listCulprits(run, violation) : [];
+    const isRinged = this.#ringedSteps.includes(k);
     if (hasMark) start = Math.max(start, this.#freeXs[node]);
     if (isEnding) start = Math.max(start, this.#getSlantedX(message));
 
     const stepX = this.#advance(start, (draft, x) => {
-      const getBox = (node: number, radius: number) => square({ x, y: rows.toY(node) }, 2 * radius);
-      if (hasMark) draft.events.push(getBox(node, measureMark(run, k)));
-      draft.events.push(...ringed.map((node) => getBox(node, RING_RADIUS)));
+      if (hasMark) {
+        const radius = isRinged ? RING_RADIUS : measureMark(run, k);
+        draft.events.push(square({ x, y: rows.toY(node) }, 2 * radius));
+      }
       if (!draft.events.every((box) => this.#isClear(box))) return false;
       if (isEnding && !this.#draftArrow(draft, message, x)) return false;
       // The nodes all start at one x, so there, a fan that finds no room can't wait for some.
@@ -190,13 +200,15 @@ export class Sweep {
     return stepX;
   }
 
-  /** Commit the first draft from `start` on that has room, or a tidy one if it isn't much farther. */
+  /** Commit the first draft from `start` on that has room, or a better one if it isn't much farther. */
   #advance(start: number, fill: (draft: Draft, x: number) => boolean) {
     let best: { x: number; draft: Draft } | undefined;
     for (let x = start; ; x += Math.max(STRIDE, (x - start) / 8)) {
       const draft = new Draft();
-      if (fill(draft, x) && (!best || draft.isTidy)) best = { x, draft };
-      if (best && (best.draft.isTidy || x >= best.x + this.#setting.patience)) break;
+      if (fill(draft, x) && (!best || draft.rank < best.draft.rank)) best = { x, draft };
+      if (!best) continue;
+      const patience = best.draft.isApart ? this.#setting.patience : DETOUR;
+      if (!best.draft.rank || x >= best.x + patience) break;
     }
     this.#commit(best.draft);
     this.length = Math.max(this.length, best.x + TAIL);
@@ -228,11 +240,14 @@ export class Sweep {
   /** Draft an arrow that ends at x. It shares its fan's label if it can, and otherwise has its own. */
   #draftArrow(draft: Draft, message: Message, x: number) {
     const { run, rows } = this.#setting;
-    const stroke = traceArrow(run, rows, message, this.xs[message.sent], x);
+    const radius = message.fate === "deliver" ? measureMark(run, message.end!) : 0;
+    const stroke = traceArrow(run, rows, message, this.xs[message.sent], x, radius);
     const tip = getTipBox(stroke);
     const events = [...this.#events.find(stroke.start.x - CLEAR, x + CLEAR), ...draft.events];
     if (!this.#placer.isFree(tip) || events.some((event) => passes(stroke, event))) return false;
     draft.tips.push(tip);
+    const siblings = this.#placer.strokes.find(stroke.start.x, stroke.start.x);
+    draft.isApart = !siblings.some((other) => isAlong(stroke, other));
     const shared = this.#fanLabels.get(this.#fans.get(message)!);
     const isCovered = (box: Box) =>
       box.width > 2 * RING_RADIUS && box !== shared?.box && crosses(stroke, box);

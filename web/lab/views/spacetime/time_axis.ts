@@ -3,7 +3,6 @@
 import type { Run } from "../../scene/run.ts";
 import { bisect, EPSILON } from "../../scene/timeline.ts";
 import { attrs, g, path, svg } from "../svg.ts";
-import { isSpacedByLabels } from "../view.ts";
 import type { Layout, Viewport } from "./coordinates.ts";
 
 const MAX_INTERVALS = 7; // between ticks
@@ -16,27 +15,22 @@ export const drawAxis = ({ left, right, axis }: Layout) => [
   svg("text.axis-name", attrs({ x: right, y: axis + 17 }), "time"),
 ];
 
-/**
- * Draw ticks where there is room, and return them by their x. Those that are `drawn` already are
- * kept. Where distance isn't time, each is at a step. Otherwise they are at round times, and their
- * spacing shows where time is stretched or squeezed.
- */
-export function drawTicks(viewport: Viewport, drawn: Map<number, SVGElement>) {
-  const { run, layout, k, left, right } = viewport;
+/** List ticks at round times. Their spacing shows where time is stretched or squeezed. */
+export function listRoundTicks({ run, layout, left, right }: Viewport) {
   const [first, last] = [left, right].map((x) => bisect(layout.xs, x));
   const end = run.simulatedTimes[last + 1] ?? run.horizon ?? run.simulatedTimes.at(-1)!;
-  const places = isSpacedByLabels(viewport)
-    ? run.simulatedTimes
-        .slice(first, Math.min(last, k) + 1)
-        .map((time, i) => [Number(time.toFixed(2)), layout.xs[first + i]])
-    : listRoundTimes(run.simulatedTimes[first], end).map((time) => [
-        time,
-        layout.toX(interpolateDisplayTime(run, time)),
-      ]);
+  return listRoundTimes(run.simulatedTimes[first], end).map((time): [number, number] => [
+    time,
+    layout.toX(interpolateDisplayTime(run, time)),
+  ]);
+}
 
+/** Draw ticks where there is room, and return them by their x. Those that are `drawn` are kept. */
+export function drawTicks(viewport: Viewport, drawn: Map<number, SVGElement>) {
+  const { layout, left, right } = viewport;
   const ticks = new Map<number, SVGElement>();
   let freeFrom = left;
-  for (const [time, x] of places) {
+  for (const [time, x] of layout.scheme.listTicks(viewport)) {
     const halfWidth = (DIGIT_WIDTH * `${time}`.length) / 2;
     if (x - halfWidth < freeFrom || x + halfWidth > right - AXIS_NAME_WIDTH) continue;
     freeFrom = x + halfWidth + DIGIT_WIDTH;

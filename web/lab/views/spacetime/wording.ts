@@ -1,12 +1,12 @@
 /*
- * Decides what a diagram says: a label for each message, and a note for each step, with its event
- * and the fields that it changes. Each is a list of pairs of a name and a value.
+ * Decides what a diagram says: a label for each message, and a note for each step, with what it
+ * prints, its event and the fields that it changes. Each is a list of pairs of a name and a value.
  */
 
 import { chipText, isBlank, isWord } from "../../scene/chips.ts";
 import { createAbbreviator } from "../../scene/records.ts";
 import { formatMessage, type Run } from "../../scene/run.ts";
-import type { Chip, Chips, Message, Violation } from "../../scene/types.ts";
+import type { Chip, Chips, Field, Message, Texts, Violation } from "../../scene/types.ts";
 import { groupBy } from "../../shared/values.ts";
 import { getField } from "../nodes.ts";
 import type { Context } from "../view.ts";
@@ -14,7 +14,7 @@ import type { Line } from "./lines.ts";
 
 // In characters.
 const MAX_VALUE = 160;
-const MAX_REPEATED = 24; // of a collection that grows
+const MAX_REPEATED = 60; // of a collection that grows
 
 const VERBS: Record<string, string> = {
   propose: "proposes",
@@ -44,32 +44,48 @@ export const identifyBroadcast = (message: Message) =>
 /** Return chips as text. Boxes need commas between them, unless words separate them. */
 const joinChips = (chips: Chips) => chips.map(chipText).join(chips.some(isWord) ? " " : ", ");
 
+/** Return the text that Python has written for a field's collection, if it has. */
+const findText = (texts: Texts = {}, name: string) =>
+  Object.hasOwn(texts, name) ? texts[name] : undefined;
+
+/** Return the lines that a step printed, as pairs. */
+export const quote = (output: string[] = []) => output.map((line): Line => [["printed", line]]);
+
 function clipValue(text: string) {
   const characters = [...text.slice(0, 2 * MAX_VALUE + 1)];
   return characters.length > MAX_VALUE ? `${characters.slice(0, MAX_VALUE).join("")}…` : text;
 }
 
-/** Return the events of step k, such as "proposes red" and "decides red". A delivery isn't one. */
+/**
+ * Return the events of step k, such as "proposes red" and "decides red". A delivery isn't one, and
+ * nor is a proposal or a timeout that its author has words for.
+ */
 export function listEvents(run: Run, k: number): [verb: string, value?: string][] {
-  const { kind, node, mark, printed, value, decision } = run.steps[k - 1];
+  const { kind, node, mark, printed, value, decision, output } = run.steps[k - 1];
   const decided = run.states[k][node].value; // A log server has none.
-  const events: [string, string?][] = VERBS[kind] ? [[VERBS[kind], printed ?? value]] : [];
+  const isNamed = VERBS[kind] && (!output || kind === "restart");
+  const events: [string, string?][] = isNamed ? [[VERBS[kind], printed ?? value]] : [];
   if (mark === "decide" && decided) events.push(["decides", decision ?? decided]);
   return events;
 }
 
 /** Return a message's contents with the names of its fields, as in "x=0, y=1", or without. */
-function formatContents({ content, fields }: Message, hasNames: boolean) {
+export function formatContents(run: Run, { id, content, fields }: Message, hasNames: boolean) {
+  const texts = run.messageTexts?.[id];
+  const write = ([name, value]: Field) =>
+    findText(texts, name) ?? (value.length > 1 ? `[${joinChips(value)}]` : joinChips(value));
+  const startsWith = (chips: Chips) =>
+    joinChips(content.slice(0, chips.length)) === joinChips(chips);
+  const finish = (text: string, chips: Chips) =>
+    [text, ...content.slice(chips.length).map(chipText)].join(" ");
+  const values = fields.flatMap(([_name, value]) => value);
+  if (texts && startsWith(values)) return finish(fields.map(write).join(" "), values);
   const isName = (chip: Chip) => isWord(chip) && fields.some(([name]) => name === chip.word);
   const plain = fields.flatMap(([name, value]) => [{ word: name }, ...value]);
   // Contents that aren't each field after its name are a message's own `label`, or need no names.
-  if (!content.some(isName) || joinChips(content.slice(0, plain.length)) !== joinChips(plain))
-    return joinChips(content);
-  const values = fields.map(([name, value]) => {
-    const text = value.length > 1 ? `[${joinChips(value)}]` : joinChips(value);
-    return hasNames ? `${name}=${text}` : text;
-  });
-  return [values.join(", "), ...content.slice(plain.length).map(chipText)].join(" ");
+  if (!content.some(isName) || !startsWith(plain)) return joinChips(content);
+  const items = fields.map((field) => (hasNames ? `${field[0]}=${write(field)}` : write(field)));
+  return finish(items.join(", "), plain);
 }
 
 /** Return the text of a value. A long collection that has only grown starts with an ellipsis. */
@@ -90,36 +106,43 @@ export function writeDiagram({ run, fields }: Context, violation?: Violation): W
         ]
       : [["muted", name]];
   const read = (k: number, node: number, name: string) => getField(run.states[k][node], name);
+  const write = (k: number, node: number, name: string) =>
+    findText(run.states[k][node].texts, name) ?? joinChips(read(k, node, name));
   const noted = run.names.map(
     (_, node) => fields?.[node] ?? ["role", ...(run.telling?.[node] ?? run.shown[node])],
   );
 
-  /** A field that starts blank is left out, unless the author or a violation is about it. */
+  function isWorthStating(node: number, name: string) {
+    const value = read(0, node, name);
+    const isDull = !value.length || isBlank(value) || ["0", "False"].includes(joinChips(value));
+    return !isDull || violation?.reads?.some(([_node, field]) => field === name);
+  }
+  /** The fields that start blank at every node are left out, unless a violation is about them. */
+  const stated = noted.flatMap((names, node) => names.filter((name) => isWorthStating(node, name)));
   function writeStart(node: number) {
-    const isAskedFor = (name: string) =>
-      fields?.[node] || violation?.reads?.some(([_node, field]) => field === name);
-    return noted[node].flatMap((name) => {
-      const value = read(0, node, name);
-      const isDull = isBlank(value) || ["0", "False"].includes(joinChips(value));
-      return value.length && (isAskedFor(name) || !isDull) ? [pair(name, joinChips(value))] : [];
-    });
+    const own = noted[node].filter((name) => stated.includes(name));
+    const names = [...new Set(fields?.[node] ?? [...own, ...stated])];
+    const pairs = names
+      .filter((name) => read(0, node, name).length)
+      .map((name) => pair(name, write(0, node, name)));
+    return [...quote(run.output?.[node]), ...pairs];
   }
   function writeStep(k: number) {
-    const { kind, node, name: timer } = run.steps[k - 1];
+    const { kind, node, name: timer, output } = run.steps[k - 1];
     const pairs = listEvents(run, k).map(([verb, value]) => pair(verb, value));
-    if (kind === "timeout")
+    if (kind === "timeout" && !output)
       pairs[0] = [
         ["muted", "timeout"],
         ["plain", clipValue(timer!)],
       ];
     for (const name of new Set(noted[node])) {
       if (read(k, node, name) === read(k - 1, node, name)) continue;
-      const before = joinChips(read(k - 1, node, name));
-      const after = joinChips(read(k, node, name));
+      const before = write(k - 1, node, name);
+      const after = write(k, node, name);
       if (after !== before) pairs.push(pair(name, formatChange(before, after)));
     }
     for (const { text } of majorities.get(k) ?? []) pairs.push([["plain", text]]);
-    return pairs;
+    return [...quote(output), ...pairs];
   }
 
   const firstUses = new Map<string, string>(); // by the name of a message
@@ -127,7 +150,9 @@ export function writeDiagram({ run, fields }: Context, violation?: Violation): W
     const [message] = messages;
     const broadcast = identifyBroadcast(message);
     if (!firstUses.has(message.label)) firstUses.set(message.label, broadcast);
-    const contents = shorten(formatContents(message, firstUses.get(message.label) === broadcast));
+    const contents = shorten(
+      formatContents(run, message, firstUses.get(message.label) === broadcast),
+    );
     const name: Line = [["strong", message.label]];
     return { messages, pairs: [contents ? [...name, ["plain", contents]] : name] };
   }

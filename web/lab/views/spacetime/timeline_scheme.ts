@@ -1,0 +1,82 @@
+/*
+ * The diagrams that are spaced by time: the timeline, which labels only what a caption is about, and
+ * the timeline of ballots. All lengths are in pixels.
+ */
+
+import type { Message } from "../../scene/types.ts";
+import { clamp } from "../../shared/values.ts";
+import type { Context } from "../view.ts";
+import { findEnding } from "./arrows.ts";
+import { AXIS_HEIGHT, type Room, type Rows, type Scheme } from "./coordinates.ts";
+import { drawFocusedArrows, drawFocusLabels } from "./focus_labels.ts";
+import { listBallotItems, listItems } from "./items.ts";
+import { listFields } from "./margin_fields.ts";
+import { findPhases, PHASE_HEIGHT } from "./phases.ts";
+import { placeOutput, scaleTime, traceArrows } from "./spacing_by_time.ts";
+import { listRoundTicks } from "./time_axis.ts";
+import { drawChoice, labelFocus } from "./timeline_labels.ts";
+
+const ROW_HEIGHT = { min: 20, max: 156, maxBallots: 52 };
+const TOP = { plain: 40, withHeadings: 80 }; // the y of the first lifeline
+const WINDOW_STEPS = 80;
+const MAX_WHOLE_STEPS = 110; // A run that is only a little longer than the window is shown whole.
+
+export const TIMELINE: Scheme = {
+  name: "timeline",
+  lookahead: Infinity,
+  listPhases: (run) => findPhases(run) ?? [],
+  listFields,
+  arrange(context, room) {
+    const { run } = context;
+    const top = room.phases.length ? TOP.withHeadings : TOP.plain;
+    const rows = layOutRows(context, room, top, ROW_HEIGHT.max);
+    const scale = scaleTime(run, room.width, run.stepCount > MAX_WHOLE_STEPS ? WINDOW_STEPS : null);
+    const arrows = traceArrows(run, rows, scale.toX, (message) => isAlwaysDrawn(context, message));
+    const labels = placeOutput(context, rows, { ...scale, arrows });
+    return { ...rows, ...scale, arrows, labels };
+  },
+  listItems(context, layout) {
+    const messages = [...layout.arrows.keys()].filter((each) => isAlwaysDrawn(context, each));
+    return listItems(context, layout, messages);
+  },
+  hasAxis: (run) => run.seed !== null,
+  listTicks: listRoundTicks,
+  drawFocus(viewport, shown) {
+    const { run, layout, k } = viewport;
+    const isOver = (message: Message) =>
+      isAlwaysDrawn(viewport, message) &&
+      (k === run.stepCount || layout.arrows.get(message)!.end.x <= layout.xs[k]);
+    return {
+      arrows: drawFocusedArrows(viewport, isOver),
+      labels: drawFocusLabels(viewport, labelFocus(viewport), shown),
+    };
+  },
+};
+
+export const BALLOTS: Scheme = {
+  ...TIMELINE,
+  arrange: (context, room) => ({
+    ...layOutRows(context, room, TOP.withHeadings, ROW_HEIGHT.maxBallots),
+    ...scaleTime(context.run, room.width, null),
+    arrows: new Map(),
+    labels: [],
+  }),
+  listItems: listBallotItems,
+  hasAxis: () => true,
+  drawFocus: (viewport) => ({ arrows: [], labels: drawChoice(viewport) }),
+};
+
+/** The book's narration leaves out a message that is in flight at the end, unless it is in focus. */
+const isAlwaysDrawn = ({ run, isUnnarrated }: Context, message: Message) =>
+  run.isLiteral || !!isUnnarrated || findEnding(run, message) !== null;
+
+function layOutRows(context: Context, room: Room, top: number, maxRowHeight: number): Rows {
+  const { run, maxHeight, isDetailed } = context;
+  const { lastNodeHeight, badgeHeight, phases } = room;
+  const gapToAxis = (isDetailed ? 20 : 42) + badgeHeight;
+  const bottom = Math.max(gapToAxis + AXIS_HEIGHT, 16 + lastNodeHeight);
+  const available = Math.floor((maxHeight - top - bottom) / (run.nodeCount - 1));
+  const toY = (node: number) => top + clamp(available, ROW_HEIGHT.min, maxRowHeight) * node;
+  const axis = toY(run.nodeCount - 1) + gapToAxis;
+  return { ceiling: phases.length ? PHASE_HEIGHT : 0, floor: axis - badgeHeight, axis, toY };
+}
