@@ -79,12 +79,7 @@ def save_as(page, path):
 
 
 def read_file(page, path):
-    """Return a saved notebook, without the emptied progress line that a cell has if the machine was slow."""
-    notebook = nbformat.from_dict(page.evaluate(f"{CONTENTS}.get('{path}', {{ content: true }})")["content"])
-    for cell in notebook.cells:
-        if "outputs" in cell:
-            cell.outputs = [output for output in cell.outputs if output.get("data") != {"text/plain": ""}]
-    return notebook
+    return nbformat.from_dict(page.evaluate(f"{CONTENTS}.get('{path}', {{ content: true }})")["content"])
 
 
 def read_title(page, path):

@@ -27,17 +27,16 @@ class _CellProgress:
     def finish(self, _result: object = None) -> None:
         self._cell.close()
         if self._display_id:
-            self._publish("")
+            self._publish({})  # Jupyter would save an empty text, which nbval then expects.
         self._display_id = None
 
     def _show(self, text: str) -> None:
         # Only a front end with a person behind it offers to answer `input`. JupyterLite's kernel has no other kind.
         is_watched = getattr(self._shell.kernel, "_allow_stdin", True)
         if self._display_id or (is_watched and not _is_output_widget_capturing()):
-            self._publish(text)
+            self._publish({"text/plain": text})
 
-    def _publish(self, text: str) -> None:
-        data = {"text/plain": text}
+    def _publish(self, data: dict[str, str]) -> None:
         is_update = self._display_id is not None
         self._display_id = self._display_id or os.urandom(8).hex()
         self._shell.display_pub.publish(data, {}, transient={"display_id": self._display_id}, update=is_update)

@@ -87,23 +87,23 @@ def test_quick_job_gets_no_report_after_slow_imports(monkeypatch):
 
 
 def read_displays(sources, is_watched):
-    """Run some cells, and return the text that the last one displays or updates."""
+    """Run some cells, and return the data that the last one displays or updates."""
     messages = []
     with run_kernel(kernel_name="python3") as client:
         for source in sources:
             messages.clear()
             client.execute_interactive(source, output_hook=messages.append, allow_stdin=is_watched, timeout=120)
     displays = [each for each in messages if each["msg_type"].endswith("display_data")]
-    return [(each["msg_type"], each["content"]["data"]["text/plain"]) for each in displays]
+    return [(each["msg_type"], each["content"]["data"]) for each in displays]
 
 
 @pytest.mark.ci
 @pytest.mark.parametrize("before", ["pass", "import consensus_lab, importlib; importlib.reload(consensus_lab)"])
 @pytest.mark.parametrize("source", ["explore(vote);", "explore(vote); 1 / 0"])
-def test_watched_cell_gets_one_line_which_ends_empty(before, source):
+def test_watched_cell_gets_one_line_which_ends_without_data(before, source):
     set_up = SET_UP.format(environment=READER, interval=0)
     displays = read_displays([set_up, before, source], is_watched=True)
-    assert [kind for kind, _ in displays].count("display_data") == 1 and displays[-1] == ("update_display_data", "")
+    assert [kind for kind, _ in displays].count("display_data") == 1 and displays[-1] == ("update_display_data", {})
 
 
 @pytest.mark.ci
