@@ -1,4 +1,81 @@
-"""Consensus Lab: write a distributed protocol once, then simulate, model-check and visualize it."""
+"""Consensus Lab: write a distributed protocol once, then simulate, model-check and visualize it.
+
+Run a protocol
+--------------
+A `System` is a protocol, a number of nodes, and what they propose. Nodes have IDs from 0, and print as A, B, C and so
+on. `simulate` runs a system once, with random delays. Here four nodes vote, and the vote splits:
+
+>>> from consensus_lab import System, simulate
+>>> from consensus_lab.protocols import MajorityVote
+>>> run = simulate(System(MajorityVote, n=4, proposals={0: "red", 1: "blue"}), seed=0)
+>>> [node.vote for node in run.last]
+['red', 'blue', 'blue', 'red']
+>>> run.decisions
+{}
+
+``print(run)`` lists its events. To watch them, import `Figure` from `consensus_lab.widgets`, and end a notebook's cell
+with ``Figure(run)`` or call ``Figure(run).save("vote.html")``.
+
+Write and check your own
+------------------------
+A protocol is a `Node` class. Its annotated attributes are the state of one node, and its methods handle one event each.
+They act with ``self.send(to, message)``, ``self.broadcast(message)``, which includes the sender, ``self.decide(value)``
+and ``self.set_timer(name, after=2)``. Here each node decides the first value that it hears:
+
+>>> from consensus_lab import Message, Node, always, explore
+>>> class Suggest(Message):
+...     value: str
+>>> class FirstWins(Node):
+...     heard: int = 0
+...
+...     def propose(self, value):
+...         self.broadcast(Suggest(value))
+...
+...     def receive(self, sender, message):
+...         self.heard += 1
+...         if self.decided is None:
+...             self.decide(message.value)
+
+`explore` tries every order of events. By default it checks Agreement (no two nodes decide differently), Validity (only
+a proposed value is decided) and Termination (every node that stays up decides). A result is true if its property holds,
+and otherwise has a shortest run that breaks it:
+
+>>> system = System(FirstWins, n=2, proposals={0: "red", 1: "blue"})
+>>> agreement = explore(system).results["Agreement"]
+>>> bool(agreement)
+False
+>>> agreement.run.decisions
+{0: 'red', 1: 'blue'}
+
+A property of your own is a condition on the state of all the nodes. ``c[0]`` is the first of them:
+
+>>> at_most_twice = always(lambda c: all(node.heard <= 2 for node in c), name="at most twice")
+>>> bool(explore(system, properties=[at_most_twice]).results)
+True
+
+``print(explore(system))`` gives every verdict. Nothing fails and no timer fires unless the system allows it, as with
+``crashes=1``, ``network="lossy"`` or ``timeouts=2``. If your protocol isn't meant to decide, set ``decides = False`` in
+its class.
+
+The names to start from
+-----------------------
+Each has its own help, as in ``help(Node)``. The last two are in `consensus_lab.widgets`.
+
+========  ==========================================================================
+Node      The base class of a protocol. Its help lists the other handlers.
+Message   The base class of each kind of message.
+System    The nodes, their proposals, and the faults that are allowed.
+simulate  Run a system once. It injects only the faults that you pass as ``faults``.
+Script    Run it once by hand, choosing each delivery and crash.
+Run       What those two give you: the events, and the state after each.
+explore   Check every schedule of a small system.
+fuzz      Check random schedules of a large one.
+verdict   Check a consensus protocol under every assignment of proposals.
+always    Define a property. So do `never`, `sometimes` and `leads_to`.
+Figure    Animate a run, and save it as a page, slides or an image.
+Stage     Step through a run, rewind it and change it.
+========  ==========================================================================
+"""
 
 from importlib import import_module
 
