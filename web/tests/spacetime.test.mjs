@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { createAbbreviator } from "../lab/scene/records.ts";
 import { indexScene } from "../lab/scene/run.ts";
+import { isAlong } from "../lab/views/spacetime/arrows.ts";
 import { layOutDiagram } from "../lab/views/spacetime/layout.ts";
 import { wrapPairs } from "../lab/views/spacetime/lines.ts";
 import { crosses } from "../lab/views/spacetime/placement.ts";
@@ -118,4 +119,30 @@ test("every arrow and change has a text of its own, and no arrow passes through 
         );
     }
   }
+});
+
+test("a lost message isn't on the line of another from the same event", () => {
+  const node = { state: "undecided", value: null, fields: [] };
+  const steps = [
+    { kind: "propose", node: 0 },
+    { kind: "deliver", node: 1, msg: 0 },
+    { kind: "drop", node: 2, msg: 1 },
+  ];
+  const run = indexScene({
+    names: [..."ABC"],
+    nodes: [node, node, node],
+    shown: [[], [], []],
+    steps: steps.map((step, i) => ({ ...step, t: i + 1 })),
+    messages: [
+      [0, 1, "M", null, 1, 2, "deliver"],
+      [0, 2, "M", null, 1, 3, "drop"],
+    ],
+    properties: [],
+    seed: null,
+  });
+  for (const view of ["spacetime", "timeline"])
+    for (const width of [360, 700, 1200]) {
+      const { arrows } = layOutDiagram({ run, ruler, view, width, maxHeight: 400 });
+      assert.ok(!isAlong(...arrows.values()), `${view} at ${width}`);
+    }
 });

@@ -88,7 +88,9 @@ class Writer:
             return f"{trigger}. {'It had no state to lose' if isinstance(event, Restart) else 'Nothing changes'}."
         if self._view_model.is_literal and self._view_model.find_stop(self._step) == "ignored":
             output = [fact for fact in facts if isinstance(fact, Printed)]
-            return f"{trigger}. It {self.join(output)}, and nothing changes." if output else f"{trigger}. Nothing changes."
+            return (
+                f"{trigger}. It {self.join(output)}, and nothing changes." if output else f"{trigger}. Nothing changes."
+            )
         facts = omit_hidden(self._view_model, self._node, facts)
         if not facts:
             return f"{trigger}."

@@ -53,9 +53,9 @@ def format_float(number: float) -> str:
 
 
 def shorten_output(output: str) -> list[str]:
-    """Return the first lines of what a step printed, without blank ones. If any text is cut, an ellipsis ends them.
+    r"""Return the first lines of what a step printed, without blank ones. An ellipsis marks a cut.
 
-    >>> shorten_output("one\\n\\n  two\\nthree\\nfour\\n")
+    >>> shorten_output("one\n\n  two\nthree\nfour\n")
     ['one', 'two', 'three…']
     """
     lines = [" ".join(line.split()) for line in output.splitlines() if line.strip()]

@@ -18,7 +18,9 @@ import { Placer, type Stroke } from "./placement.ts";
 import { listNotePlaces } from "./places.ts";
 import { quote } from "./wording.ts";
 
-const FULL_MARGINS = 5; // A run with less display time than this gets less before and after it too.
+/** The margins before and after a run are scaled with it, if its display time is out of this range. */
+const USUAL_DURATION = { min: 5, max: 30 };
+const END_ROOM = 6; // for a ring or a cross
 /** The display time and the share of the way of a message that is drawn only while it is in focus. */
 const STUB = { duration: 0.95, fraction: 0.72 };
 const SHIFTS = [0, 14, -14, 28, -28]; // of the end of an arrow that never arrives, to clear the others
@@ -28,7 +30,7 @@ const NOTE = { width: 140, maxLines: 2 };
 export function scaleTime(run: Run, width: number, windowSteps: number | null) {
   const { displayStart, displayEnd } = run;
   const end = displayEnd - TAIL;
-  const marginScale = end > 0 ? Math.min(end / FULL_MARGINS, 1) : 1;
+  const marginScale = end > 0 ? clamp(1, end / USUAL_DURATION.max, end / USUAL_DURATION.min) : 1;
   const equalize = windowSteps ? (u: number) => u : equalizePhases(run);
   function warp(u: number) {
     const within = clamp(u, 0, end);
@@ -74,7 +76,13 @@ export function traceArrows(
     const earliest = xs[message.end ?? crashes[message.to] ?? run.stepCount];
     const ideal = message.end === null ? Math.max(x + trip, earliest) : earliest;
     const strokes = SHIFTS.map((shift) =>
-      traceArrow(run, rows, message, x, clamp(ideal + shift, Math.max(x, earliest), length)),
+      traceArrow(
+        run,
+        rows,
+        message,
+        x,
+        clamp(ideal + shift, Math.max(x, earliest), length - END_ROOM),
+      ),
     );
     return strokes.find((stroke) => !others.some((each) => isAlong(stroke, each))) ?? strokes[0];
   }

@@ -17,7 +17,8 @@ import { listRoundTicks } from "./time_axis.ts";
 import { drawChoice, labelFocus } from "./timeline_labels.ts";
 
 const ROW_HEIGHT = { min: 20, max: 156, maxBallots: 52 };
-const TOP = { plain: 40, withHeadings: 80 }; // the y of the first lifeline
+const TOP = { plain: 40, withOutput: 48, ballots: 80 }; // the y of the first lifeline
+const PHASES_ROOM = 40;
 const WINDOW_STEPS = 80;
 const MAX_WHOLE_STEPS = 110; // A run that is only a little longer than the window is shown whole.
 
@@ -28,7 +29,8 @@ export const TIMELINE: Scheme = {
   listFields,
   arrange(context, room) {
     const { run } = context;
-    const top = room.phases.length ? TOP.withHeadings : TOP.plain;
+    let top = run.output || run.steps.some(({ output }) => output) ? TOP.withOutput : TOP.plain;
+    if (room.phases.length) top += PHASES_ROOM;
     const rows = layOutRows(context, room, top, ROW_HEIGHT.max);
     const scale = scaleTime(run, room.width, run.stepCount > MAX_WHOLE_STEPS ? WINDOW_STEPS : null);
     const arrows = traceArrows(run, rows, scale.toX, (message) => isAlwaysDrawn(context, message));
@@ -56,7 +58,7 @@ export const TIMELINE: Scheme = {
 export const BALLOTS: Scheme = {
   ...TIMELINE,
   arrange: (context, room) => ({
-    ...layOutRows(context, room, TOP.withHeadings, ROW_HEIGHT.maxBallots),
+    ...layOutRows(context, room, TOP.ballots, ROW_HEIGHT.maxBallots),
     ...scaleTime(context.run, room.width, null),
     arrows: new Map(),
     labels: [],

@@ -1,0 +1,133 @@
+"""Tests for the diagram and the timeline of a user's protocol."""
+
+import pytest
+from playwright.sync_api import expect
+
+from consensus_lab import Crash, Message, Node, NodeId, Script, System, constant, explore, leads_to, simulate
+from consensus_lab.widgets import Figure
+from tests.e2e.figures import seek
+from tests.e2e.legibility import find_defects
+
+A, B, C = range(3)
+VIEWS = ["spacetime", "timeline"]
+
+
+class Ask(Message):
+    route: list[NodeId]
+
+
+class Waiter(Node):
+    decides = False
+    queue: list[NodeId] = []
+    level: int = 0
+
+    def start(self):
+        self.level = self.id
+
+    def propose(self, value):
+        self.send(B, Ask([A]))
+        self.send(C, Ask([A]))
+
+    def receive(self, sender, message):
+        if self.id == B:
+            self.queue.append(sender)
+
+
+class Talker(Waiter):
+    def propose(self, value):
+        print("<b>asks</b> around")
+        super().propose(value)
+
+
+class Decider(Waiter):
+    decides = True
+
+    def propose(self, value):
+        self.decide(value)
+        self.send(B, Ask([A]))
+
+    def receive(self, sender, message):
+        self.decide("salad")
+
+
+def ask(protocol=Waiter, **options):
+    return simulate(System(protocol, 3, {A: "soup"}), **{"delay": constant(1)} | options)
+
+
+def find_center(locator):
+    box = locator.bounding_box()
+    return box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
+
+
+def test_notes_have_brackets_and_a_field_that_one_node_starts_with_is_at_all(show):
+    page = show(Figure(ask()))
+    expect(page.locator(".step-note")).to_have_text(["level 0", "level 1", "level 2", "proposes soup", "queue [A]"])
+    expect(page.locator(".message-label").first).to_have_text("Ask [A]")
+
+
+@pytest.mark.parametrize("view", VIEWS)
+def test_printed_words_are_text_at_their_event_in_place_of_its_name(show, view):
+    page = show(Figure(ask(Talker), view=view, fields=[]))
+    for moment, texts in (0, []), (1, ["<b>asks</b> around"]), (0, []), (1, ["<b>asks</b> around"]):
+        seek(page, moment)
+        expect(page.locator(".step-note .printed")).to_have_text(texts)
+        expect(page.locator(".cl-time")).not_to_contain_text("proposes")
+    assert find_defects(page.locator(".cl-time")) == []
+
+
+@pytest.mark.parametrize("view", VIEWS)
+def test_delivery_that_changes_nothing_is_pale_and_has_a_tip(show, view):
+    page = show(Figure(ask(), view=view))
+    expect(page.locator(".message.idle .tip").first).to_be_attached()
+    assert float(page.locator(".message.idle").first.evaluate("arrow => getComputedStyle(arrow).opacity")) < 1
+    expect(page.locator(".stop-bar")).to_have_count(0)
+    expect(page.locator(".cl-fig")).not_to_contain_text("ignore")
+
+
+def test_cards_have_no_bar_either(show):
+    page = show(Figure(Script(System(Waiter, 3)).propose(A, "soup").deliver(A, C).run, view="cards"))
+    expect(page.locator(".route.idle")).to_have_count(1)
+    expect(page.locator(".stopped")).to_have_count(0)
+
+
+@pytest.mark.parametrize("view", VIEWS)
+def test_rings_are_on_the_two_decisions_and_a_disc_hides_no_tip(show, view):
+    page = show(Figure(ask(Decider), view=view, show=["Agreement"]))
+    expect(page.locator(".culprit")).to_have_count(2)
+    rings, discs = ([find_center(each) for each in page.locator(name).all()] for name in (".culprit", ".disc"))
+    assert rings == [pytest.approx(center, abs=1) for center in discs]
+    distance = page.locator(".cl-time").evaluate("""svg => {
+        const [tip, disc] = [svg.querySelector(".tip"), svg.querySelectorAll(".disc")[1]].map(each => each.getCTM());
+        return Math.hypot(tip.e - disc.e, tip.f - disc.f) / disc.a;
+    }""")
+    assert distance > float(page.locator(".disc").last.get_attribute("r"))
+
+
+@pytest.mark.parametrize("view", VIEWS)
+def test_stuck_node_is_marked_at_the_end(show, view):
+    served = leads_to(lambda c: c.proposed, lambda c: c[C].queue, name="Served")
+    run = explore(System(Waiter, 3, {A: "soup"}), properties=[served]).results["Served"].run
+    page = show(Figure(run, view=view))
+    expect(page.locator(".stuck:visible")).to_have_count(1)
+    assert find_center(page.locator(".stuck"))[1] == pytest.approx(
+        find_center(page.locator(".lifeline").last)[1], abs=1
+    )
+    assert find_defects(page.locator(".cl-time")) == []
+    seek(page, 0)
+    expect(page.locator(".stuck:visible, .culprit")).to_have_count(0)
+
+
+@pytest.mark.parametrize("delay", [0.01, 1, 100])
+def test_timeline_fills_its_width_and_ends_a_doomed_message_in_a_cross_by_its_receiver(show, delay):
+    page = show(Figure(ask(delay=constant(delay), faults=[(0, Crash(C))]), view="timeline"))
+    expect(page.locator(".axis-name")).to_have_count(1)
+    _, cross = find_center(page.locator(".drop-mark").first)
+    assert 0 < find_center(page.locator(".lifeline").last)[1] - cross < 20
+    arrow, lifeline = page.locator(".message .arrow").first, page.locator(".lifeline").first
+    assert arrow.bounding_box()["width"] > 0.7 * lifeline.bounding_box()["width"]
+
+
+def test_timeline_without_a_clock_has_no_axis_and_draws_what_is_still_in_flight(show):
+    page = show(Figure(Script(System(Waiter, 3)).propose(A, "soup").deliver(A, B).run, view="timeline"))
+    expect(page.locator(".message .ring")).to_have_count(1)
+    expect(page.locator(".tick, .axis, .cl-times")).to_have_count(0)
