@@ -1,7 +1,5 @@
 """Consensus Lab: write a distributed protocol once, then simulate, model-check and visualize it.
 
-Run a protocol
---------------
 A `System` is a protocol, a number of nodes, and what they propose. Nodes have IDs from 0, and print as A, B, C and so
 on. `simulate` runs a system once, with random delays. Here four nodes vote, and the vote splits:
 
@@ -16,11 +14,9 @@ on. `simulate` runs a system once, with random delays. Here four nodes vote, and
 ``print(run)`` lists its events. To watch them, import `Figure` from `consensus_lab.widgets`, and end a notebook's cell
 with ``Figure(run)`` or call ``Figure(run).save("vote.html")``.
 
-Write and check your own
-------------------------
-A protocol is a `Node` class. Its annotated attributes are the state of one node, and its methods handle one event each.
-They act with ``self.send(to, message)``, ``self.broadcast(message)``, which includes the sender, ``self.decide(value)``
-and ``self.set_timer(name, after=2)``. Here each node decides the first value that it hears:
+A protocol of your own is a `Node` class. Its annotated attributes are the state of one node, and each of its methods
+handles one event. They act with ``self.send(to, message)``, ``self.broadcast(message)``, which includes the sender,
+``self.decide(value)`` and ``self.set_timer(name, after=2)``. Here each node decides the first value that it hears:
 
 >>> from consensus_lab import Message, Node, always, explore
 >>> class Suggest(Message):
@@ -57,9 +53,8 @@ True
 ``crashes=1``, ``network="lossy"`` or ``timeouts=2``. If your protocol isn't meant to decide, set ``decides = False`` in
 its class.
 
-The names to start from
------------------------
-Each has its own help, as in ``help(Node)``. The last two are in `consensus_lab.widgets`.
+Most programs need only these twelve names. Each has its own help, as in ``help(Node)``. The last two are in
+`consensus_lab.widgets`.
 
 ========  ==========================================================================
 Node      The base class of a protocol. Its help lists the other handlers.

@@ -82,7 +82,7 @@ def test_every_widget_tells_the_contents_the_changes_and_the_timers():
         "to Shop.",
         "Shop receives Response(request=1, status=412, body=conflict) from Bank. It sets state to gave up, status to "
         "412, replies to 1, and is_open to False, sends Charge to Bank, cancels its timer “retry”, and resets its "
-        "timer “audit”. “Safe” is violated: is_open is False at Shop.",
+        "timer “audit”. “Safe” is violated: is_open = False at Shop.",
     ]
 
 

@@ -37,13 +37,13 @@ class Solvent(Property):
 @pytest.mark.parametrize(
     ("prop", "why", "reads"),
     [
-        (always(money_is_conserved), ": A has balance 5, and B has balance -2", [(0, "balance"), (1, "balance")]),
-        (never(lambda c: c["B"].is_overdrawn, name="P"), ": B has balance -2", [(1, "balance")]),
-        (never(lambda c: [node for node in c if node.is_overdrawn], name="P"), ": B has balance -2", [(1, "balance")]),
+        (always(money_is_conserved), ": balance = 5 at A, and balance = -2 at B", [(0, "balance"), (1, "balance")]),
+        (never(lambda c: c["B"].is_overdrawn, name="P"), ": balance = -2 at B", [(1, "balance")]),
+        (never(lambda c: [node for node in c if node.is_overdrawn], name="P"), ": balance = -2 at B", [(1, "balance")]),
         (never(lambda c: c.proposed, name="P"), "", None),
         (
             leads_to(lambda c: c.proposed, lambda c: c[0].payments, name="P"),
-            ": A has payments 0, and nothing more can happen",
+            ": payments = 0 at A, and nothing more can happen",
             [(0, "payments")],
         ),
         (Solvent(), ": B is in debt", [(1, "balance")]),
@@ -58,12 +58,12 @@ def test_violation_is_explained_by_what_the_property_reads(prop, why, reads):
 def test_crash_that_a_property_reads_is_told():
     prop = never(lambda c: c[0].payments and not c[1].up, name="P")
     scene = build_scene(explore(System(Wallet, 2, {0: 7}, crashes=1), properties=[prop]).results["P"].run)
-    assert scene["ending"] == "“P” is violated: A has payments 1, and B is down."
+    assert scene["ending"] == "“P” is violated: payments = 1 at A, and B is down."
 
 
 def test_violation_at_the_start_is_told():
     run = explore(System(Wallet, 1), properties=[never(lambda c: c[0].balance, name="P")]).results["P"].run
-    assert build_scene(run)["moments"] == [(0, "The run starts here. “P” is violated: A has balance 5.")]
+    assert build_scene(run)["moments"] == [(0, "The run starts here. “P” is violated: balance = 5 at A.")]
 
 
 def test_ending_names_the_field_that_changed_last():

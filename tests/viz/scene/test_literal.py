@@ -76,13 +76,12 @@ def test_delivery_that_only_prints_says_both():
     assert caption.endswith("It prints “adjusted”, and nothing changes.")
 
 
-def test_listing_is_the_book_s_own_in_the_editor():
-    def is_literal(result):
-        return "literal" in get_main_scene(result["stage"]["entries"][0])["run"]
-
-    code = read_printed("Coordinator")
-    assert not is_literal(handle_check({"exercise": "Coordinator", "code": code}, None)["check"])
-    assert is_literal(handle_check({"exercise": "playground", "code": code}, None)["check"])
+@pytest.mark.parametrize(("editor", "is_literal"), [("Coordinator", False), ("playground", True)])
+def test_listing_is_the_book_s_own_in_the_editor(editor, is_literal):
+    code = "from consensus_lab import *\n" + read_printed("Coordinator")
+    request = {"exercise": editor, "code": code, "original": code, "system": {"n": 2}}
+    entry, *_ = handle_check(request, None)["check"]["stage"]["entries"]
+    assert ("literal" in get_main_scene(entry)["run"]) == is_literal
 
 
 def test_output_is_in_the_scene_and_in_its_forks():

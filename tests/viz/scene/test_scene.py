@@ -135,7 +135,7 @@ def test_restart_caption_names_the_lost_timers():
         ([None], [], "clears read"),
         ([], None, "sets read to none"),
         (None, (), "sets read to ()"),
-        ({"a": 1, "b": 2}, {"b": 2, "a": 1}, "sets read to {a: 1, b: 2}"),
+        ({"a": 1, "b": 2}, {"b": 2, "a": 1}, "sets read to {b: 2, a: 1}"),
         (1, "1", 'sets read to "1"'),
     ],
     ids=repr,
