@@ -100,7 +100,7 @@ def test_phases_are_equally_wide_and_the_axis_follows(show):
 @pytest.mark.parametrize("width", [1280, 390])
 @pytest.mark.parametrize("chapter", ["03_flp", "05_replication", "deeper/around_flp"])
 def test_book_diagrams_are_legible_at_every_moment(harness, chapter, width):
-    payloads = [payload for payload in read_payloads(read_cells(chapter), "figure") if payload["view"] == "spacetime"]
+    payloads = [payload for payload in read_payloads(read_cells(chapter), "figure") if payload["view"] == "timeline"]
     assert payloads
     harness.emulate(width=width)
     for payload in payloads:

@@ -131,3 +131,21 @@ def test_timeline_without_a_clock_has_no_axis_and_draws_what_is_still_in_flight(
     page = show(Figure(Script(System(Waiter, 3)).propose(A, "soup").deliver(A, B).run, view="timeline"))
     expect(page.locator(".message .ring")).to_have_count(1)
     expect(page.locator(".tick, .axis, .cl-times")).to_have_count(0)
+
+
+def test_timeline_has_room_for_every_field_of_every_node(show):
+    run = simulate(System(Waiter, 9, {A: "soup"}))
+    page = show(Figure(run, view="timeline", fields=["level", "queue"]), width=390)
+    expect(page.locator(".cl-time .field")).to_have_count(10)
+    assert find_defects(page.locator(".cl-time")) == []
+
+
+def test_wire_passes_under_no_third_card(show):
+    page = show(Figure(simulate(System(Waiter, 5, links=[{2, 4}]))))
+    expect(page.locator(".live-wire")).to_have_count(1)
+    card = page.locator("[data-node='3']").bounding_box()
+    middle = page.locator(".live-wire").evaluate("""wire => {
+        const { x, y } = wire.getPointAtLength(wire.getTotalLength() / 2);
+        return new DOMPoint(x, y).matrixTransform(wire.getScreenCTM()).y;
+    }""")
+    assert not card["y"] <= middle <= card["y"] + card["height"]

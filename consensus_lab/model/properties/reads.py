@@ -3,7 +3,7 @@
 The property is evaluated once more, on a configuration whose nodes note each field that is asked for.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from types import FunctionType
 from typing import Any, Self
@@ -31,19 +31,42 @@ def list_reads(prop: Property, before: Configuration, after: Configuration) -> R
     return set()
 
 
+def list_holdouts(prop: LeadsTo, configuration: Configuration) -> Reads:
+    """Return what the response reads at each node that keeps it false all by itself.
+
+    ``all(node.done for node in c)`` stops at the first such node, so each gets a turn at being first.
+    """
+    holdouts: Reads = set()
+    for first in configuration.system.nodes:
+        reads: Reads = set()
+        with suppress(ProtocolError):
+            is_pending = not prop.has_response(_Watched.copy_from(configuration, reads, first))
+            if is_pending and len({node for node, _ in reads}) == 1:
+                holdouts |= reads
+    return holdouts
+
+
 class _Watched(Configuration):
-    """A configuration that adds to `reads` as its nodes are read."""
+    """A configuration that adds to `reads` as its nodes are read. It lists them from the node `first` on."""
 
     reads: Reads
+    first: int
 
     @classmethod
-    def copy_from(cls, configuration: Configuration, reads: Reads) -> Self:
+    def copy_from(cls, configuration: Configuration, reads: Reads, first: int = 0) -> Self:
         watched = cls(configuration.system, configuration.vector)
         watched.reads = reads
+        watched.first = first
         return watched
 
     def __copy__(self) -> Self:
-        return self.copy_from(self, self.reads)
+        return self.copy_from(self, self.reads, self.first)
+
+    def __iter__(self) -> Iterator[NodeView]:
+        return iter(self.nodes())
+
+    def nodes(self, *classes: type) -> list[NodeView]:
+        return sorted(super().nodes(*classes), key=lambda node: node.id < self.first)
 
     def field(self, node: int, name: str) -> Value:
         self.reads.add((node, name))

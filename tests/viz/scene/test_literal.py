@@ -199,11 +199,13 @@ def list_stuck(run, *properties):
 
 @pytest.mark.parametrize(("response", "stuck"), [
     (lambda c: any(node.item == "never" for node in c), []),  # A has an item, and may have done its part.
-    (lambda c: all(node.item for node in c), []),
+    (lambda c: all(node.item for node in c), [B, C]),
+    (lambda c: not any(node.item is None for node in c.nodes(Keeper) if node.id != B), [C]),
+    (lambda c: all(node.item == "never" for node in c), [A, B, C]),
     (lambda c: c[B].item, [B]),
     (lambda c: c[B].item or c[C].item, [B, C]),
 ])  # fmt: skip
-def test_nodes_are_stuck_if_the_response_waits_for_each_of_them_alike(response, stuck):
+def test_nodes_are_stuck_if_the_response_clearly_waits_for_them(response, stuck):
     run = simulate(System(Keeper, 3, {A: "soup"}))
     assert list_stuck(run, leads_to(lambda c: c.proposed, response, name="Served")) == [stuck]
 

@@ -8,6 +8,7 @@ import type { Link, Message } from "../../scene/types.ts";
 import { coveredArea, square, type Box } from "../boxes.ts";
 import { curveToPath, pointAt, sliceCurve } from "../curves.ts";
 import { crossPath } from "../glyphs.ts";
+import { crosses } from "../spacetime/placement.ts";
 import { attrs, path, svg, translate } from "../svg.ts";
 import type { Board } from "./board.ts";
 import { findCrossing, findFence, type Fence } from "./fences.ts";
@@ -57,10 +58,16 @@ export function drawTopology(links: Link[], cuts: Link[], board: Board): Drawing
   return { elements: [...wires.elements, ...crosses.elements], boxes: crosses.boxes };
 }
 
-function drawWires(links: Link[], { boxes }: Board): Drawing {
-  const elements = links.map(([from, to]) =>
-    path("live-wire", `M${boxes[from].x} ${boxes[from].y}L${boxes[to].x} ${boxes[to].y}`),
-  );
+/** A wire is straight, unless it would then seem to end at a third node. */
+function drawWires(links: Link[], { boxes, getRoute }: Board): Drawing {
+  const elements = links.map(([from, to]) => {
+    const [start, end] = [boxes[from], boxes[to]];
+    const isBlocked = boxes.some(
+      (box) => box !== start && box !== end && crosses({ start, end }, box),
+    );
+    const straight = `M${start.x} ${start.y}L${end.x} ${end.y}`;
+    return path("live-wire", isBlocked ? curveToPath(getRoute(from, to)) : straight);
+  });
   return { elements, boxes: [] };
 }
 

@@ -40,8 +40,8 @@ export interface Scheme {
 export interface Room {
   /** Of the window. */
   width: number;
-  /** Of the words under the last node's name, and of the badge of a violation. */
-  lastNodeHeight: number;
+  /** By node, from its lifeline to the end of the words under its name. */
+  marginHeights: number[];
   badgeHeight: number;
   phases: Phase[];
   violation?: Violation;

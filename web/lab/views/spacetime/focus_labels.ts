@@ -5,6 +5,7 @@
  */
 
 import { getOutcome } from "../../scene/run.ts";
+import { bisect } from "../../scene/timeline.ts";
 import type { Chips, Message } from "../../scene/types.ts";
 import { clamp } from "../../shared/values.ts";
 import { square, type Size } from "../boxes.ts";
@@ -57,7 +58,14 @@ export function drawFocusLabels(viewport: Viewport, labels: FocusLabel[], shown:
   const lifelines = run.names.map((_, node) => layout.toY(node));
   const placer = new Placer(lifelines, { left: -Infinity, top: 0, bottom: layout.height });
   for (const { box } of shown) placer.boxes.add(box);
-  for (const message of listFocused(viewport)) {
+  // In the book's own diagrams, the arrows that aren't in focus are faint enough to cover.
+  const others = run.isLiteral
+    ? run.visibleMessages(bisect(layout.xs, left), bisect(layout.xs, right))
+    : [];
+  for (const message of [
+    ...listFocused(viewport),
+    ...others.filter((each) => layout.arrows.has(each)),
+  ]) {
     const stroke = layout.arrows.get(message)!;
     placer.strokes.add(stroke);
     placer.boxes.add(square(stroke.end, 2));

@@ -56,7 +56,7 @@ function drawArrows(viewport: Viewport) {
 }
 
 /** Make every row tall enough for any text. The first and the last node have notes outside too. */
-function shareHeight(context: Context, { phases, badgeHeight }: Room) {
+function shareHeight(context: Context, { phases, badgeHeight, marginHeights }: Room) {
   const { run, maxHeight } = context;
   const lastNode = run.nodeCount - 1;
   const ceiling = phases.length ? PHASE_HEIGHT : PADDING;
@@ -76,7 +76,7 @@ function shareHeight(context: Context, { phases, badgeHeight }: Room) {
     const least = fit([...initial, ...notes, ...fans.flat().map(({ text }) => text)]);
     const available = Math.floor((free - above - below) / (lastNode || 1));
     const most = context.width < NARROW_WIDTH ? ROW_HEIGHT.maxNarrow : ROW_HEIGHT.max;
-    const rowHeight = clamp(available, least, most);
+    const rowHeight = clamp(available, Math.max(least, ...marginHeights), most);
     const toY = (node: number) => ceiling + above + rowHeight * node;
     const floor = toY(lastNode) + below;
     return { ceiling, floor, axis: floor + badgeHeight, toY };

@@ -43,15 +43,13 @@ function formatField(name: string, value: Chips): Chips {
   return [{ word: name }, ...value];
 }
 
-/** Draw as many of a node's fields as fit above the next node. */
+/** Draw the rows under a node's name. */
 export function drawFields(viewport: Viewport, node: number) {
   const { run, layout, k, focus } = viewport;
-  const bottom = node + 1 < run.nodeCount ? layout.toY(node + 1) - 8 : layout.height;
   const elements = [];
   let y = layout.toY(node) + 12 + layout.idDrop;
   for (const { name, chips } of layout.scheme.listFields(viewport, node, run.states[k][node])) {
     const { el, width, height } = drawChips(viewport, chips, layout.fieldWidth);
-    if (y + height > bottom) continue;
     const isNamed = isFieldNamed(focus.fields, node, name);
     elements.push(
       g(

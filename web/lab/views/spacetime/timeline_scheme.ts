@@ -74,11 +74,22 @@ const isAlwaysDrawn = ({ run, isUnnarrated }: Context, message: Message) =>
 
 function layOutRows(context: Context, room: Room, top: number, maxRowHeight: number): Rows {
   const { run, maxHeight, isDetailed } = context;
-  const { lastNodeHeight, badgeHeight, phases } = room;
+  const { marginHeights, badgeHeight, phases } = room;
   const gapToAxis = (isDetailed ? 20 : 42) + badgeHeight;
-  const bottom = Math.max(gapToAxis + AXIS_HEIGHT, 16 + lastNodeHeight);
-  const available = Math.floor((maxHeight - top - bottom) / (run.nodeCount - 1));
-  const toY = (node: number) => top + clamp(available, ROW_HEIGHT.min, maxRowHeight) * node;
+  const bottom = Math.max(gapToAxis + AXIS_HEIGHT, marginHeights.at(-1)!);
+  const free = maxHeight - top - bottom;
+  // A row that needs more than an even share for its fields gets it, and the others share the rest.
+  const needs = marginHeights.slice(0, -1);
+  const tall = needs.filter((need) => need > free / needs.length);
+  const rest = tall.reduce((height, need) => height - need, free);
+  const share = clamp(
+    Math.floor(rest / (needs.length - tall.length || 1)),
+    ROW_HEIGHT.min,
+    maxRowHeight,
+  );
+  const ys = [top];
+  for (const need of needs) ys.push(ys.at(-1)! + Math.max(need, share));
+  const toY = (node: number) => ys[node];
   const axis = toY(run.nodeCount - 1) + gapToAxis;
   return { ceiling: phases.length ? PHASE_HEIGHT : 0, floor: axis - badgeHeight, axis, toY };
 }
