@@ -5,6 +5,7 @@ import random
 import pytest
 
 from tests.book.moves import list_captions, list_moves, read_figures
+from tests.captions.omissions import list_omissions
 from tests.house_style import HOUSE_NOTEBOOKS
 
 CHAPTERS = [path.stem for path in HOUSE_NOTEBOOKS if path.name.startswith("0")]
@@ -15,14 +16,12 @@ def list_elections(scene, after):
 
 
 def assert_told(scene, at):
-    """Assert that the move after step `at` is a moment, and so are the first decision, election and commit."""
+    """Assert that the move after step `at` and the first election and commit are moments, and nothing is omitted."""
     later = [each for each in scene.get("majorities", ()) if each["step"] > at]
     commits = [each["step"] for each in later if "index" in each]
     elections = [each["step"] for each in later if " wins term " in each["text"]]
-    decisions = [
-        number for number, step in enumerate(scene["steps"], 1) if number > at and step.get("mark") == "decide"
-    ]
-    assert {at + 1, *commits[:1], *elections[:1], *decisions[:1]} <= {step for step, _ in scene["moments"]}
+    assert {at + 1, *commits[:1], *elections[:1]} <= {step for step, _ in scene["moments"]}
+    assert list_omissions(scene, at) == []
 
 
 @pytest.mark.slow
@@ -73,7 +72,7 @@ def test_ending_says_that_there_is_no_majority():
 @pytest.mark.ci
 def test_follower_applies_an_entry_and_does_not_commit_it():
     scene = read_figures("05a_raft_rules")["Matching by index"].fork(48, kind="timeout", node=0, name="election")
-    assert "A applies x=2. State machine safety is violated: " in " ".join(list_captions(scene, 48))
+    assert "and applies x=2. State machine safety is violated: " in " ".join(list_captions(scene, 48))
     assert "A applies x=2" in [majority["text"] for majority in scene["majorities"]]
 
 
@@ -105,8 +104,8 @@ def test_repair_of_a_log_is_told():
 def test_ballot_that_decides_is_told():
     shown = read_figures("04_paxos")["Why Paxos is safe"]
     scene = shown.fork(22, kind="crash", node=4)
-    assert "from A, accepts red, sets proposal to red, adds D to votes, and sends Accept" in " ".join(
-        list_captions(scene, 22)
+    assert "D hears Promise 5D accepted 1A blue from A, accepts red, and sends Accept to everyone." in list_captions(
+        scene, 22
     )
 
 
@@ -137,8 +136,8 @@ def test_request_that_cannot_commit_is_told():
 @pytest.mark.ci
 def test_entry_is_shown_before_it_is_discarded():
     scene = read_figures("05_replication")["Two commands, one log"].fork(2, kind="drop", msg=3)
-    _move, taken, discarded, *_ = list_captions(scene, 2)
-    assert taken.startswith("B hears Accept from A")
+    taken, discarded = [caption for caption in list_captions(scene, 2) if caption.startswith("B ")]
+    assert taken.startswith("B hears Accept from A, adds #1 1A Ship 7 to accepted")
     assert discarded == "B hears Accept from C and discards Ship 7 from its log."
 
 
@@ -148,7 +147,7 @@ def test_restart_is_told_by_the_fields_on_its_card():
     at = shown.stops[-1]
     crashed = shown.send(type="extend", run=shown.scene["run"], at=at, event={"kind": "crash", "node": 0})
     scene = shown.send(type="continue", run=crashed["run"], at=at + 1, seed=1, event={"kind": "restart", "node": 0})
-    assert list_captions(scene, at + 1)[0].startswith("A restarts. It remembers log and accepted. ")
+    assert list_captions(scene, at + 1)[0].startswith("A restarts. It remembers its log and “accepted”. ")
 
 
 def test_restarted_server_says_that_it_forgot_its_vote():
@@ -183,6 +182,24 @@ def test_crash_is_not_blamed_if_the_run_was_stuck_already():
 def test_chapter_s_own_paxos_tells_its_promise_and_its_new_ballot():
     shown = read_figures("04_paxos")["Why Paxos is safe"]
     scene = shown._replace(scene=shown.fork(20, kind="crash", node=3)).fork(21, kind="restart", node=3)
-    assert list_captions(scene, 21)[0].startswith("D restarts. It remembers promised and accepted")
+    assert list_captions(scene, 21)[0].startswith("D restarts. It remembers “promised” and “accepted”")
     scene = read_figures("04_paxos")["The two phases of Paxos"].fork(2, kind="timeout", node=2, name="retry")
     assert "ballot to 2C" in list_captions(scene, 2)[0]
+
+
+def test_command_that_a_fork_leaves_out_is_named_in_later_forks_and_in_its_link():
+    shown = read_figures("05_replication")["Prepare once"]
+    at = shown.stops[1]
+    scene = shown.fork(at, kind="crash", node=1)
+    again = shown._replace(scene=scene).fork(at + 1, kind="restart", node=1)
+    for each in scene, again, shown.send(type="open", run=scene["run"], fork=at):
+        assert "The original run’s later command, y=2, isn’t sent here." in list_captions(each, at)[-1]
+    sent = shown._replace(scene=scene).fork(at + 1, kind="propose", node=0, value="Put y 2")
+    assert "isn’t sent" not in sent["ending"]
+
+
+def test_takeover_is_told_and_a_routine_poll_is_not():
+    shown = read_figures("05_replication")["Prepare once"]
+    captions = list_captions(shown.fork(shown.stops[1], kind="crash", node=0), shown.stops[1])
+    assert any(caption.startswith("C ") and "sends Prepare" in caption for caption in captions)
+    assert not any("sends Missing" in caption for caption in captions)

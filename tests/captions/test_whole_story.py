@@ -1,9 +1,9 @@
-"""Automatic captions leave out nothing that a short run did, and their reasons are the real ones."""
+"""Automatic captions leave out nothing that a short run without stories did, and their reasons are the real ones."""
 
 import pytest
 
 from consensus_lab import Crash, Node, Propose, Run, System, never, simulate
-from consensus_lab.protocols import Coordinator, MajorityVote, MultiPaxos, Paxos, Put, Raft, ReplicatedLog
+from consensus_lab.protocols import Coordinator, MultiPaxos, Paxos, Put, ReplicatedLog
 from consensus_lab.viz.scene.build import build_scene
 
 
@@ -16,9 +16,8 @@ class Decider(Node):
 
 
 @pytest.mark.parametrize("seed", range(5))
-@pytest.mark.parametrize("protocol", [Coordinator, MajorityVote, Paxos, Raft])
-def test_short_run_skips_only_steps_that_do_nothing(protocol, seed):
-    system = System(protocol, 3, {0: "red", 1: "blue"}, crashes=1)
+def test_short_run_without_stories_skips_only_steps_that_do_nothing(seed):
+    system = System(Coordinator, 3, {0: "red", 1: "blue"}, crashes=1)
     run = simulate(system, seed, faults=[(1, Crash(1))], max_events=40)
     told = {step for step, _ in build_scene(run, code=False)["moments"]}
     skipped = set(range(len(run) + 1)) - told

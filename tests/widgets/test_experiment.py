@@ -124,7 +124,7 @@ def test_moving_a_slider_shows_the_new_ending_in_the_same_widget():
         experiment.sliders["nodes"].value = nodes
         assert experiment.children[-1] is screen
         assert screen.payload["open"]["step"] == len(simulate_vote(nodes))
-        assert screen.payload["outcome"].startswith("Every node decided red by time")
+        assert screen.payload["outcome"] == "Every node decided red."
         assert figures[-2].comm is None
 
 
@@ -134,7 +134,7 @@ def test_outcome_covers_both_runs_of_a_narrated_figure():
         return Figure({"Early": run.rewind(1), "Late": run}, moments=[(0, "Before."), ("end", "After.")])
 
     outcome = Experiment(compare, nodes=[3]).children[-1].payload["outcome"]
-    assert outcome.startswith("Early: Nobody has decided by time 0. Late: Every node decided red")
+    assert outcome.startswith("Early: Nobody has decided yet. Late: Every node decided red")
 
 
 @pytest.mark.parametrize(

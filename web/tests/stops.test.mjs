@@ -15,12 +15,12 @@ test("a step's caption begins with the changes to the network", () => {
   assert.equal(listCaptions({ steps })[4], "The partition heals. B restarts.");
 });
 
-test("a recorded fork keeps the faults of the caption that it replaces", () => {
-  const moments = [[4, "A crashes. B crashes. The partition heals. B restarts."]];
+test("a recorded fork stops around its first step, and keeps a shared caption", () => {
+  const moments = [[5, "B and C time out."]];
   const chosen = chooseMoments({ steps, stepCount: 5, moments, fork: { step: 0 } }, true);
   assert.deepEqual(
     chosen.map(({ text }) => text),
-    ["The run starts here.", "A crashes.", "B crashes.", "The partition heals. B restarts."],
+    ["The run starts here.", "A crashes.", "B and C time out."],
   );
 });
 

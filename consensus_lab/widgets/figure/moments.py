@@ -166,10 +166,16 @@ def fill_captions(key_moments: Sequence[Sequence[KeyMoment]], scenes: Sequence[S
     for sides in zip(*key_moments):
         steps = [moment["k"] for moment in sides]
         if not sides[0]["text"]:  # `sides` has the same moment on each side, and they share one caption
-            captions = [narrate_moment(scene, since, step) for scene, since, step in zip(scenes, previous_steps, steps)]
+            captions = list(map(_find_caption, scenes, previous_steps, sides))
             for moment in sides:
                 moment["text"] = join_captions(scenes, captions)
         previous_steps = steps
+
+
+def _find_caption(scene: Scene, since: int, moment: KeyMoment) -> str:
+    """Return the caption of one of the scene's own moments, or write one for an author's, or for a side that waits."""
+    own = dict(scene.get("moments") or ()) if moment.get("isAutomatic") and moment["k"] > since else {}
+    return own.get(moment["k"]) or narrate_moment(scene, since, moment["k"])
 
 
 def join_captions(scenes: Sequence[Scene], captions: Sequence[str]) -> str:

@@ -16,6 +16,7 @@ from consensus_lab.model.formats.json_values import MAX_SAFE_INT, decode_value
 from consensus_lab.model.messages import Envelope
 from consensus_lab.model.run import Run
 from consensus_lab.model.values import Value
+from consensus_lab.model.values.snapshots import freeze
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.viz.scene.enabled_events import MAX_TOTAL_IN_FLIGHT, find_by_label
 from consensus_lab.widgets.requests.dispatch import Context, Request
@@ -40,13 +41,35 @@ def read_manual_steps(request: Request, last_step: int) -> set[int]:
 
 def read_commands(request: Request, run: Run) -> list[Value]:
     """Return the commands that the user can propose in `run`. The run's JSON carries them along."""
-    commands = request["run"].get("commands")
-    if not isinstance(commands, list):
+    return _decode_values(request["run"].get("commands"), run)
+
+
+def read_unsent(request: Request, run: Run, fork: int) -> list[Value]:
+    """Return the values that the request's run proposes after step `fork` or leaves unsent, and `run` doesn't propose.
+
+    The reader's own proposals don't count as the request's. The run's JSON carries the result along.
+    """
+    rows = request["run"]["events"][:MAX_EVENTS]
+    manual_steps = read_manual_steps(request, len(rows))
+    later = []
+    for step, row in enumerate(rows[fork:], fork + 1):
+        match row:
+            case ["propose", _time, _node, value, *_] if step not in manual_steps:
+                later.append(value)
+    values = _decode_values(later, run) + _decode_values(request["run"].get("unsent"), run)
+    made = {
+        freeze(event.value) for event in (*run.events[fork:], *run.last.list_events()) if isinstance(event, Propose)
+    }
+    return [value for value in values if freeze(value) not in made]
+
+
+def _decode_values(values: object, run: Run) -> list[Value]:
+    if not isinstance(values, list):
         return []
     classes = ClassResolver(run.system.classes)
     for cls in run.system.classes:
         classes.find_protocol(cls.__name__)  # This allows the classes of its values.
-    return [decode_value(command, classes) for command in commands]
+    return [decode_value(value, classes) for value in values]
 
 
 def _read_run(request: Request, context: Context, length: int) -> Run:

@@ -107,9 +107,9 @@ MISTAKES = {
     "Check the previous entry": "A keeps its own x",
     "Truncate only on a conflict": "It clears log",
     "Don't commit by counting old entries": "It sets commit_index to 2",
-    "Save the vote to disk": "has forgotten voted_for",
-    "Save the term to disk": "has forgotten current_term",
-    "Save the log to disk": "has forgotten log",
+    "Save the vote to disk": "has forgotten “voted_for”",
+    "Save the term to disk": "has forgotten “current_term”",
+    "Save the log to disk": "has forgotten “log”",
 }
 
 

@@ -43,7 +43,7 @@ def test_counterexample_has_full_captions_and_if_short_one_for_every_step(length
     scene = build_counterexample(length, "P")
     moments = dict(scene["moments"])
     assert (len(moments) == length + 1) == (length <= 40)
-    assert all(text.startswith(scene["steps"][step - 1]["caption"]) for step, text in moments.items() if step)
+    assert all(scene["steps"][step - 1]["caption"] in text for step, text in moments.items() if step)
 
 
 @pytest.mark.parametrize(

@@ -101,7 +101,7 @@ def test_untimed_run_has_no_timer_deadline():
 
 def test_restart_caption_lists_durable_and_lost_state():
     run = simulate(System(MajorityVote, 3, {0: "red"}), seed=1, faults=[(5.0, Crash(2)), (6.0, Restart(2))])
-    assert list_captions(run)[-1] == "C restarts. It remembers its decision and has forgotten vote and votes."
+    assert list_captions(run)[-1] == "C restarts. It remembers its decision and has forgotten “vote” and “votes”."
     view = build_scene(run)["steps"][-2]["set"]["2"]
     assert (view["state"], view["value"], view["status"]) == ("crashed", "red", "crashed") and view["vote"] == "red"
 

@@ -1,12 +1,13 @@
 """Where a reader's fork stops, where it pauses, and what its last caption says."""
 
 import json
+import re
 from math import inf
 
 import pytest
 
 from consensus_lab import Crash, Message, Node, Partition, Propose, Run, Script, System, never, simulate
-from consensus_lab.protocols import Coordinator, MajorityVote, Paxos, Put, Raft
+from consensus_lab.protocols import Coordinator, MajorityVote, MultiPaxos, Paxos, Put, Raft
 from consensus_lab.protocols.paxos.synod import Accept, Prepare, Promise
 from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.widgets.requests import parsing
@@ -96,10 +97,38 @@ def test_crash_that_changes_nothing_is_followed_only_by_the_ending():
     assert "crashes" in crash and ending.endswith("is committed. The run goes on.")
 
 
-def test_late_replies_are_not_told():
-    scene = fork(Run(System(Paxos, 5)), kind="propose", node=0, value="red")
-    assert any("ignores" in step.get("story", "") for step in scene["steps"])
-    assert not any("ignores" in caption for caption in list_captions(scene, 0))
+@pytest.mark.parametrize("protocol", [Paxos, MultiPaxos, Raft])
+def test_acknowledgment_that_tells_nothing_new_is_no_failure_and_no_moment(protocol):
+    scene = fork(Run(System(protocol, 5)), kind="propose", node=0, value="red")
+    acks = [step for step in scene["steps"] if re.search("Accepted|AppendEntriesReply", step["text"])]
+    idle = [step for step in acks if "set" not in step and step["caption"].endswith(". Nothing changes.")]
+    assert idle and not any("stopped" in step or step.get("effect") == "ignored" for step in acks)
+    assert not any("ignores" in caption or "Nothing changes" in caption for caption in list_captions(scene, 0))
+
+
+def test_reply_to_an_earlier_ballot_is_ignored_but_is_no_moment():
+    script = Script(System(Paxos, 3, timeouts=None)).propose(0, "red").deliver(0, 1, Prepare).fire(0, "retry")
+    scene = build_scene(script.deliver(1, 0, Promise).run)
+    assert scene["steps"][-1]["stopped"] == "ignored" and "ignores" not in scene["moments"][-1][1]
+
+
+def test_only_the_first_refusal_of_each_kind_is_told():
+    script = Script(System(Raft, 5, timeouts=None)).fire(0, "election").fire(1, "election").fire(2, "election")
+    run = script.deliver(0, 1).deliver(0, 2).deliver(1, 2).run
+    assert sum("rejects it" in caption for _, caption in build_scene(run)["moments"]) == 1
+
+
+def test_fork_names_the_later_proposals_that_it_does_not_make():
+    run = simulate(System(MajorityVote, 3, {0: "red"}), faults=[(9, Propose(1, "blue")), (9, Propose(2, "green"))])
+    sentence = "The original run’s later proposals, blue and green, aren’t made here."
+    assert sentence in fork(run, 1, kind="crash", node=0)["ending"]
+    assert "original" not in fork(run, kind="crash", node=0)["ending"]
+
+
+@pytest.mark.parametrize("action", ["extend", "continue"])
+def test_planned_proposal_is_not_said_to_be_left_out(action):
+    run = simulate(System(MajorityVote, 3, {0: "red", 1: "blue"}))
+    assert "original" not in fork(run, 1, action, kind="crash", node=2)["ending"]
 
 
 def test_coordinator_is_seen_to_ignore_a_second_proposal():

@@ -57,7 +57,14 @@ class Printed(NamedTuple):
     line: str
 
 
-type Fact = Stopped | Recovered | Drew | Changed | Decided | Sent | Timed | Printed
+class Gist(NamedTuple):
+    """What some changes amount to, which a story tells in their place, as in "counts the vote"."""
+
+    verb: str
+    rest: str
+
+
+type Fact = Stopped | Recovered | Drew | Changed | Decided | Sent | Timed | Printed | Gist
 
 
 def list_facts(view_model: RunViewModel, step: int) -> list[Fact]:

@@ -3,75 +3,93 @@
 Such a step changes many fields, and what they amount to is an election, a commit or the loss of some entries.
 """
 
-from collections.abc import Iterable, Iterator
-from typing import NamedTuple
+from collections.abc import Iterable, Iterator, Mapping
 
 from consensus_lab.model.events import Deliver, Event, Timeout
 from consensus_lab.model.introspection.new_types import DICTS
 from consensus_lab.model.messages import Message
+from consensus_lab.viz.scene.captions.changes import Changed
+from consensus_lab.viz.scene.captions.facts import Fact, Gist
 from consensus_lab.viz.scene.captions.writer import Writer
-from consensus_lab.viz.scene.logs import SNAPSHOT, Change, Entry, is_elected, is_following, list_servers
+from consensus_lab.viz.scene.logs import COMMIT_FIELDS, SNAPSHOT, Change, Entry, is_elected, is_following, list_servers
 from consensus_lab.viz.scene.printing.chips import to_text
 from consensus_lab.viz.scene.printing.phrases import join_phrases
 from consensus_lab.viz.scene.view_model import RunViewModel
 
-MAX_COMMANDS = 3  # that a commit names
+MAX_COMMANDS = 3  # that a sentence names
+# The fields of a server that change as entries are copied and applied. The entries themselves say what that achieves.
+REPLICATION_FIELDS = ("log", "accepted", "state", "next_index", "match_index", *COMMIT_FIELDS)
+ELECTION_FIELDS = ("role", "is_leader", "current_term")
 
 
-def tell_milestones(view_model: RunViewModel, changes: Iterable[Change]) -> Iterator[tuple[int, str]]:
-    """Yield each step that elects a leader or is the first to commit an entry, with a story that says so."""
-    commands: dict[int, list[str]] = {}  # by step
-    committed = set()
-    for step, _node, position, entry in changes:
-        if entry and entry.is_committed and entry is not SNAPSHOT and (position, entry) not in committed:
-            committed.add((position, entry))
-            commands.setdefault(step, []).append(_name_entry(entry))
-    servers = list_servers(view_model)
-    for step, event in enumerate(view_model.run.events, 1):
-        phrases = []
-        if event.node in servers and is_elected(view_model, step, event.node):
-            phrases += _tell_election(view_model, step, event)
-        if step in commands:
-            phrases += _tell_commit(view_model, step, commands[step])
-        if phrases and isinstance(event, (Deliver, Timeout)):
+class LogStories:
+    """What the `changes` to a run's logs amount to.
+
+    Attributes
+    ----------
+    news : dict
+        The kind of each step that matters: an "append" of an entry that is new or is later discarded, a "discard", or
+        a "milestone", which elects a leader or is the first to commit an entry.
+    """
+
+    def __init__(self, view_model: RunViewModel, changes: Iterable[Change]) -> None:
+        self._view_model = view_model
+        self._committed: dict[int, list[str]] = {}  # by step, like the next
+        self._discarded: dict[int, list[str]] = {}
+        self.news: dict[int, str] = {}
+        seen = set()
+        held: dict[tuple[int, int], tuple[Entry | None, int]] = {}  # by server and index, with the step that brought it
+        for step, node, position, entry in changes:
+            old, taken = held.get((node, position), (None, step))
+            is_kept = entry is SNAPSHOT or (
+                old and entry and (old.command, old.is_no_op) == (entry.command, entry.is_no_op)
+            )
+            held[node, position] = entry, taken if is_kept else step
+            if old and old is not SNAPSHOT and not is_kept and isinstance(view_model.run.events[step - 1], Deliver):
+                self._discarded.setdefault(step, []).append(_name_entry(old))
+                self.news.setdefault(taken, "append")
+            if entry and entry is not SNAPSHOT and (position, entry) not in seen:
+                seen.add((position, entry))
+                self.news[step] = "append"
+                if entry.is_committed:
+                    self._committed.setdefault(step, []).append(_name_entry(entry))
+        servers = list_servers(view_model)
+        events = enumerate(view_model.run.events, 1)
+        self._elections = {step for step, e in events if e.node in servers and is_elected(view_model, step, e.node)}
+        self.news |= dict.fromkeys(self._discarded, "discard")
+        self.news |= dict.fromkeys([*self._committed, *self._elections], "milestone")
+
+    def tell(self, facts: Mapping[int, list[Fact]]) -> Iterator[tuple[int, str]]:
+        """Yield each milestone or discard with its story. `facts` has those that each step would otherwise tell."""
+        view_model = self._view_model
+        for step, kind in self.news.items():
+            event = view_model.run.events[step - 1] if step else None
+            if kind == "append" or not isinstance(event, (Deliver, Timeout)):
+                continue
+            if kind == "discard" or is_following(view_model, step):
+                yield step, Writer(view_model, step, event.node, is_brief=True).write(self._sum_up(step, facts[step]))
+                continue
+            phrases = list(_tell_election(view_model, step, event)) if step in self._elections else []
+            if step in self._committed:
+                phrases += _tell_commit(view_model, step, self._committed[step])
             yield step, f"{view_model.names[event.node]} {', and '.join(phrases)}."
 
-
-class Discard(NamedTuple):
-    """The story of a server that discards entries, and the step at which it took the first of them."""
-
-    story: str
-    taken: int
-
-
-def tell_discards(view_model: RunViewModel, changes: Iterable[Change]) -> dict[int, Discard]:
-    """Describe each step at which a message makes a server remove or overwrite entries of its log."""
-    entries: dict[tuple[int, int], Entry | None] = {}  # by server and index
-    taken: dict[tuple[int, int], int] = {}  # likewise, the step at which the entry's command arrived
-    discarded: dict[int, list[tuple[int, str]]] = {}  # by step
-    for step, node, position, entry in changes:
-        old = entries.get((node, position))
-        entries[node, position] = entry
-        is_kept = entry is SNAPSHOT or (old and entry and old.command == entry.command)
-        if old and old is not SNAPSHOT and not is_kept:
-            discarded.setdefault(step, []).append((taken[node, position], _name_entry(old)))
-        if not (old and is_kept):
-            taken[node, position] = step
-    discards = {}
-    for step, lost in discarded.items():
-        event = view_model.run.events[step - 1]
-        if isinstance(event, Deliver):
-            trigger = Writer(view_model, step, event.node, is_brief=True).tell_trigger()
-            commands = _list_commands([command for _, command in lost])
-            discards[step] = Discard(f"{trigger} and discards {commands} from its log.", min(lost)[0])
-    return discards
+    def _sum_up(self, step: int, facts: list[Fact]) -> list[Fact]:
+        """Return the facts for a follower's story: any change of its role or term, and what becomes of its entries."""
+        told: list[Fact] = [fact for fact in facts if isinstance(fact, Changed) and fact.name in ELECTION_FIELDS]
+        if step in self._discarded:
+            told.append(Gist("discards", f"{list_commands(self._discarded[step])} from its log"))
+        if step in self._committed:
+            told.append(Gist("applies", list_commands(self._committed[step])))
+        return told
 
 
 def _name_entry(entry: Entry) -> str:
-    return "a no-op" if entry.command == "no-op" else entry.command
+    return "a no-op" if entry.is_no_op else entry.command
 
 
-def _list_commands(commands: list[str]) -> str:
+def list_commands(commands: list[str]) -> str:
+    """Name the first few commands, and count the others."""
     if len(commands) > MAX_COMMANDS:
         commands = [*commands[:MAX_COMMANDS], f"{len(commands) - MAX_COMMANDS} more"]
     return join_phrases(commands)
@@ -90,8 +108,7 @@ def _tell_election(view_model: RunViewModel, step: int, event: Event) -> Iterato
 
 
 def _tell_commit(view_model: RunViewModel, step: int, commands: list[str]) -> Iterator[str]:
-    verb = "applies" if is_following(view_model, step) else "commits"
-    yield f"{verb} {_list_commands(commands)}"
+    yield f"commits {list_commands(commands)}"
     answers = []
     last_sent = dict(view_model.run.reaction(step).sent)  # by receiver
     for node in sorted(last_sent):

@@ -15,15 +15,22 @@ NODE_FAULTS = ("crash", "restart")
 
 
 def narrate_moment(
-    scene: Scene, since: int, number: int, *, is_brief: bool = False, is_news: bool | None = None
+    scene: Scene,
+    since: int,
+    number: int,
+    *,
+    is_brief: bool = False,
+    is_news: bool | None = None,
+    story: str | None = None,
 ) -> str:
     """Return the automatic caption of a moment at step `number`, which follows one at step `since`.
 
-    `is_brief` asks for the story even in a counterexample. The last caption closes with the run's ending. It tells its
-    own step only if that is a fault, ends a counterexample or `is_news`, which by default it is if it comes next.
+    `is_brief` asks for the story even in a counterexample, and a `story` that isn't empty is told in the step's place.
+    The last caption closes with the run's ending. It tells its own step only if that is a fault, ends a counterexample
+    or `is_news`, which by default it is if it comes next.
     """
     steps = scene["steps"]
-    is_full = _is_counterexample(scene) and not is_brief
+    is_full = is_counterexample(scene) and not is_brief
     ending = [scene.get("ending") or ""]
     if number == 0:
         return " ".join([scene.get("opening", "The run starts here."), *(ending if is_full and not steps else ())])
@@ -31,7 +38,7 @@ def narrate_moment(
     faults = [fault for each in skipped for fault in _tell_faults(each)] + step.get("outages", [])
     if len(faults) > MAX_FAULTS + 1:
         faults[MAX_FAULTS:] = [f"{len(faults) - MAX_FAULTS} more faults or recoveries follow."]
-    told = _summarize(scene, [*skipped, step]) if skipped else []
+    told = [story] if story else _summarize(scene, [*skipped, step]) if skipped else []
     told = told or [step["caption"] if is_full else step.get("story", step["caption"])]
     has_failed = any(each["name"] == "Assertion" and each["violated"] == number for each in scene["properties"])
     if number < len(steps) or has_failed:  # The caption of a failure has the error, which is all that the ending says.
@@ -56,7 +63,7 @@ def _tell_faults(step: Step) -> list[str]:
     return [*step.get("outages", ()), *([f"{step['text']}."] if step["kind"] in NODE_FAULTS else ())]
 
 
-def _is_counterexample(scene: Scene) -> bool:
+def is_counterexample(scene: Scene) -> bool:
     """Return whether a run violates a property, unless it is a reader's fork or a simulation that only gets stuck."""
     violated = {verdict["name"] for verdict in list_told_verdicts(scene) if verdict["violated"] is not None}
     if scene["seed"] is not None:

@@ -1,6 +1,6 @@
 """Say what holds a reader's fork up at its last step, and whether it would go on."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from math import inf
 
 from consensus_lab.model.events import Propose
@@ -8,6 +8,8 @@ from consensus_lab.model.lifetimes import MessageRecord
 from consensus_lab.model.properties.definitions import Termination
 from consensus_lab.model.properties.fairness import is_paused, omit_delivered
 from consensus_lab.model.run import Run
+from consensus_lab.model.values import Value
+from consensus_lab.viz.scene.captions.log_stories import list_commands
 from consensus_lab.viz.scene.logs import list_servers
 from consensus_lab.viz.scene.majorities import list_members
 from consensus_lab.viz.scene.methods import needs_majority
@@ -35,6 +37,17 @@ def tell_outlook(view_model: RunViewModel, is_endless: bool) -> Iterator[str]:
         is_blamed = not shortage and _lacks_majority(view_model)
         yield "The partition doesn’t heal, and no side has a majority." if is_blamed else "The partition doesn’t heal."
     yield "This can go on forever." if is_endless else "The run goes on."
+
+
+def tell_unsent(view_model: RunViewModel, unsent: Sequence[Value]) -> Iterator[str]:
+    """Yield a sentence if the fork's original proposes some values later, which the reader might think are lost."""
+    if unsent:
+        noun, verb = ("command", "sent") if list_servers(view_model) else ("proposal", "made")
+        if any(cls.client for cls in view_model.system.classes):  # A client's tuple is several commands.
+            unsent = [command for value in unsent for command in (value if type(value) is tuple else [value])]
+        values = list_commands([view_model.format_proposal(value) for value in unsent])
+        subject = f"{noun}, {values}, isn’t" if len(unsent) == 1 else f"{noun}s, {values}, aren’t"
+        yield f"The original run’s later {subject} {verb} here."
 
 
 def _describe_shortage(view_model: RunViewModel) -> str:

@@ -1,232 +1,145 @@
 """Choose the steps at which a run without narration pauses.
 
-A short run pauses at every step, but consecutive steps that do nothing share a moment. A long run is summarized. So is
-a reader's fork of a protocol that has stories (see `brief`), where most steps only count a reply.
+A run pauses at all its `news`, and at nothing else. Nodes that do the same thing one after another share a moment, as
+in "B and C hear Accept 2A red from A and accept red". A short run is told whole if it has no stories, or if it is a
+counterexample, where any step may be the bug. There, consecutive steps that do nothing share a moment.
 
-A reader makes a move to see what comes of it. So each move starts a *part* of the run, which lasts until the next one,
-and a part is summarized on its own. Some steps are always moments: the move, the first few faults and the last, and any
-violation with what brought it about. After the move and after each of those faults, so are the first commit, the first
-and last election, and the first decision with the broadcast that led to it.
-
-Any other step has to be *news*, and the first of its kind in the part. A counterexample starts like any other run and
-goes wrong late, so there it is the last of its kind among the `causes`. Nothing is added to reach a number: a crash
-that changes nothing is followed only by the run's ending.
+If that makes over `MAX_MOMENTS`, the excess is skipped, from the middle of the run outward, and a caption says how
+much. A node's first and last news of each kind go only after the rest, and last of all if they complete a majority. A
+reader's move, a violation, a partition, and a node's first crash, restart or decision never go. The steps before a fork
+and those after it are bounded separately.
 """
 
-from collections.abc import Hashable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from itertools import pairwise, takewhile
 
-from consensus_lab.viz.scene.captions.log_stories import Discard
-from consensus_lab.viz.scene.captions.moments import MAX_FAULTS, NODE_FAULTS, is_idle, is_opening, narrate_moment
-from consensus_lab.viz.scene.causes import find_causes, find_late_delivery, find_sending_step, find_violating_step
-from consensus_lab.viz.scene.types import MessageRow, MomentRow, NodeState, Scene
+from consensus_lab.viz.scene.captions.moments import is_counterexample, is_idle, is_opening, narrate_moment
+from consensus_lab.viz.scene.captions.news import News
+from consensus_lab.viz.scene.captions.writer import Deed
+from consensus_lab.viz.scene.printing.phrases import join_phrases, spell
+from consensus_lab.viz.scene.types import MomentRow, Scene
 from consensus_lab.viz.scene.verdicts import list_told_verdicts
 
 MAX_SHORT_RUN = 40  # steps
-MAX_MOMENTS_IN_PART = 6  # unless more steps than that are essential; an ordinary run counts its ending among them
+MAX_MOMENTS = 30  # with the start and the ending
+MAX_OPENING = 3  # If a run begins with more proposals than this, they share a moment.
+
+type Group = list[int]  # the steps that one moment tells
 
 
-def choose_moments(scene: Scene, fork: int | None, discards: Mapping[int, Discard]) -> list[MomentRow]:
+def choose_moments(
+    scene: Scene, fork: int | None, found: Iterable[tuple[int, News]], detailed: Collection[int] | None
+) -> list[MomentRow]:
     """Return the steps at which to pause, from step 0 on, with their captions.
 
-    A reader's run has its first `fork` steps in common with the one from which it forked. At the steps in `discards`, a
-    server discards entries of its log.
+    `found` is what `find_news` yields, and `build_scene` describes `fork` and `detailed`.
     """
     steps = scene["steps"]
-    last = len(steps)
-    if last <= MAX_SHORT_RUN and (fork is None or not any("story" in step for step in steps)):
+    numbers = range(1, len(steps) + 1)
+    is_brief = fork is not None or not is_counterexample(scene)
+    full = () if is_brief else range(len(steps) + 1) if detailed is None else detailed
+    if len(steps) <= MAX_SHORT_RUN and not (is_brief and any("story" in step for step in steps)):
         pairs = enumerate(pairwise(steps), 1)
         shared = {number for number, pair in pairs if all(map(is_idle, pair)) and "verdicts" not in pair[0]}
-        chosen = set(range(1, last + 1)) - shared
+        stories = {number: "" for number in numbers if number not in shared}
+        notes = {}
     else:
-        moves = [number for number, step in enumerate(steps, 1) if "by" in step]
-        starts = sorted({1, min(fork or 0, last) + 1, *moves, last + 1})
-        summary = _Summary(scene, discards, is_fork=fork is not None)
-        chosen = {number for start, stop in pairwise(starts) for number in summary.choose(range(start, stop))}
-    return [
-        MomentRow(number, narrate_moment(scene, since, number, is_brief=fork is not None, is_news=number in chosen))
-        for since, number in pairwise([0, *sorted({0, *chosen, last})])
-    ]
+        own = {*_iter_own_moments(scene), *(detailed or ())}
+        stories, notes = _tell_news(scene, dict(found), fork or 0, own, full)
+    moments = []
+    for since, number in pairwise([0, *sorted({0, *stories, len(steps)})]):
+        story = stories.get(number)
+        caption = narrate_moment(
+            scene, since, number, is_brief=number not in full, is_news=story is not None, story=story
+        )
+        skips = [note for first, note in notes.items() if since < first <= number]
+        moments.append(MomentRow(number, " ".join([*skips, caption])))
+    return moments
 
 
-class _Summary:
-    """What is worth telling in each part of one run."""
+def _tell_news(
+    scene: Scene, news: Mapping[int, News], fork: int, own: set[int], full: Collection[int]
+) -> tuple[dict[int, str], dict[int, str]]:
+    """Return what each moment tells, and the notes on what is skipped, both by step. "" leaves it to `moments`.
 
-    def __init__(self, scene: Scene, discards: Mapping[int, Discard], is_fork: bool) -> None:
-        self._scene = scene
-        self._discards = discards
-        self._steps = dict(enumerate(scene["steps"], 1))
-        self._majorities = _classify_majorities(scene)
-        self._violation = 0 if is_fork else find_violating_step(scene)  # A fork is about its moves.
-        self._causes = find_causes(scene) if self._violation else set()
-        self._opening = len(list(takewhile(lambda step: is_opening(scene, step), scene["steps"])))
-        self._has_log = "logs" in scene
-        self._is_for_deciding = any(verdict["name"] == "Termination" for verdict in list_told_verdicts(scene))
-        self._limit = MAX_MOMENTS_IN_PART if is_fork or self._violation else MAX_MOMENTS_IN_PART - 1
-        if not (self._has_log or self._is_for_deciding):  # It has no outcome that would sum up its other steps.
-            self._limit *= 2
-        self._sent: dict[int, list[MessageRow]] = {}  # by step
-        for message in scene["messages"]:
-            self._sent.setdefault(message.sent, []).append(message)
-        self._states = [scene["nodes"]]  # by step, and then by node
-        for step in scene["steps"]:
-            updates = step.get("set", {})
-            self._states.append([updates.get(str(node), state) for node, state in enumerate(self._states[-1])])
-
-    def choose(self, part: range) -> set[int]:
-        """Return the steps at which to pause in a part."""
-        faults = [each for each in part if "outages" in self._steps[each] or self._steps[each]["kind"] in NODE_FAULTS]
-        chosen = {*faults[:MAX_FAULTS], *faults[-1:], *filter(part.__contains__, self._iter_essential_steps())}
-        for start, stop in pairwise(sorted({part.start, *faults[:MAX_FAULTS], part.stop})):
-            chosen.update(self._iter_outcomes(range(start, stop)))
-        told = {self._classify(number) for number in chosen}
-        for number in sorted(filter(self._is_news, part), key=self._rank):
-            kind = self._classify(number)
-            if kind not in told and len(chosen) < self._limit:
-                told.add(kind)
-                chosen.add(number)
-        # The reader has to see an entry in a log before it is discarded.
-        taken = {self._discards[number].taken for number in chosen if number in self._discards}
-        return chosen | {number for number in taken if number in part}
-
-    def _iter_essential_steps(self) -> Iterator[int]:
-        """Yield the end of the opening proposals, the reader's moves, and the violations."""
-        scene = self._scene
-        yield self._opening
-        yield from (number for number, step in self._steps.items() if "by" in step)
-        yield from (verdict["violated"] or 0 for verdict in list_told_verdicts(scene) if not verdict.get("eventual"))
-        if self._violation:
-            commit = max(self._list_commits(range(self._violation)), default=0)
-            yield from (find_sending_step(scene, self._violation) or 0, find_late_delivery(scene) or 0, commit)
-
-    def _list_commits(self, part: range) -> list[int]:
-        return [each["step"] for each in self._scene.get("majorities", ()) if "index" in each and each["step"] in part]
-
-    def _iter_outcomes(self, part: range) -> Iterator[int]:
-        """Yield what comes of the move or fault with which some steps begin."""
-        elections = [number for number in part if self._is_election(number)]
-        decisions = [number for number in part if self._steps[number].get("mark") == "decide"]
-        setbacks = [number for number in part if self._is_setback(number, move=part.start)]
-        yield from [*self._list_commits(part)[:1], *elections[:1], *elections[-1:], *decisions[:1], *setbacks[:1]]
-        if decisions and not self._has_log and (request := self._find_broadcast(decisions[0])) in part:
-            yield request
-
-    def _find_broadcast(self, number: int) -> int:
-        """Return the step whose broadcast led to a reply that step `number` receives, or else that same step."""
-        reply = self._get_message(number)
-        request = self._get_message(reply.sent) if reply and reply.sent else None
-        if not reply or not request or request.sender != reply.receiver or len(self._sent[request.sent]) < 2:
-            return number
-        return request.sent
-
-    def _is_election(self, number: int) -> bool:
-        before, after = self._get_change(number)
-        return before["status"] != "leader" and after["status"] == "leader"
-
-    def _is_setback(self, number: int, move: int) -> bool:
-        """Return whether a step stops a request that the reader's move sent, or delivers the copy that it made."""
-        message = self._get_message(number)
-        cause = self._steps[move]
-        if number == move or "by" not in cause or not message or message.sent != move:
-            return False
-        is_stopped = "stopped" in self._steps[number] or self._steps[number]["kind"] == "drop"
-        return cause["kind"] == "duplicate" or (is_stopped and cause["kind"] != "deliver")
-
-    def _is_news(self, number: int) -> bool:
-        """Return whether a step does more than count a reply, repeat a heartbeat or lose a message."""
-        step = self._steps[number]
-        if number < self._opening:  # The moment that ends the opening tells it.
-            return False
-        if number in self._majorities or number in self._discards or step["kind"] == "propose":
-            return True
-        if step["kind"] in ("drop", "duplicate", *NODE_FAULTS):  # The next caption tells a crash or a restart.
-            return False
-        if self._is_outdated(number) and step.get("mark") is None:
-            return False
-        if "stopped" in step:
-            return self._is_refusal_news(number)
-        before, after = self._get_change(number)
-        has_changed = after is not before and bool(after["fields"])
-        sent = self._sent.get(number, [])
-        if self._has_log:  # Its elections and commits tell what the servers' other messages achieve.
-            is_deposed = before["status"] == "leader" != after["status"]
-            clients = self._scene.get("clients", ())
-            is_answer = any(message.receiver in clients for message in sent)
-            received = self._get_message(number)
-            is_request = received is not None and received.sender in clients
-            return is_deposed or is_answer or ((is_request or step["kind"] == "timeout") and has_changed and bool(sent))
-        if decided := self._list_decided(number):  # The outcome is settled, unless another value is still about.
-            return "mark" in step and (step["mark"] == "decide" or after["value"] not in decided)
-        if "mark" in step or sent or after["status"] != before["status"]:
-            return True
-        return has_changed and not self._is_for_deciding
-
-    def _is_refusal_news(self, number: int) -> bool:
-        """Return whether a message that is ignored or rejected still asks for something, as a late reply doesn't."""
-        message = self._get_message(number)
-        if not message:
-            return False
-        if self._has_log:
-            return self._steps[number].get("stopped") == "rejected"
-        before, _ = self._get_change(number)
-        if message.value is not None and message.value == before["value"]:
-            return False
-        cause = self._steps[message.sent]["kind"] if message.sent else "start"
-        if len(self._sent[message.sent]) == 1:  # It is a reply, or else a request to one node, such as a coordinator.
-            return cause in ("propose", "start")
-        return not self._list_decided(number)
-
-    def _is_outdated(self, number: int) -> bool:
-        """Return whether a step delivers a message whose sender has since timed out, and so has moved on."""
-        message = self._get_message(number)
-        if not message:
-            return False
-        later = [self._steps[step] for step in range(message.sent + 1, number)]
-        return any(step["kind"] == "timeout" and step["node"] == message.sender for step in later)
-
-    def _classify(self, number: int) -> Hashable:
-        """Return a key that is equal for steps that would be told in nearly the same words."""
-        step = self._steps[number]
-        if self._has_log and number in self._majorities:
-            return number  # Every election and commit is news.
-        if number in self._discards or "decision" in step:  # The latter is a node's second.
-            return "change of mind", step["node"]
-        before, after = self._get_change(number)
-        if not self._has_log and "mark" in step and self._is_for_deciding:
-            return step["mark"], after["value"], self._majorities.get(number)
-        message = self._get_message(number)
-        subject = message.label if message else step.get("name", self._is_for_deciding and step.get("value"))
-        sent = frozenset(each.label for each in self._sent.get(number, ()))
-        fields = () if self._is_for_deciding or self._has_log or after is before else after["fields"]
-        return step["kind"], subject, step.get("stopped"), sent, tuple(field.name for field in fields)
-
-    def _rank(self, number: int) -> tuple[bool, bool, bool, int]:
-        """Return a key that puts causes first, and then what a step achieves, and what a node starts or refuses."""
-        step = self._steps[number]
-        is_major = number in self._majorities or number in self._discards or step.get("mark") == "decide"
-        is_notable = "mark" in step or "stopped" in step or step["kind"] != "deliver"
-        return number not in self._causes, not is_major, not is_notable, -number if self._violation else number
-
-    def _get_change(self, number: int) -> tuple[NodeState, NodeState]:
-        """Return the state of a step's node before and after it. A new state lists only the fields that changed."""
-        node = self._steps[number]["node"]
-        return self._states[number - 1][node], self._states[number][node]
-
-    def _get_message(self, number: int) -> MessageRow | None:
-        step = self._steps[number]
-        return self._scene["messages"][step["msg"]] if "msg" in step else None
-
-    def _list_decided(self, number: int) -> list[str | None]:
-        """Return the values that live nodes have decided before a step."""
-        return [state["value"] for state in self._states[number - 1] if state["state"] == "decided"]
+    The steps in `own` are told by themselves, news or not, and those in `full` by their captions.
+    """
+    opening = len(list(takewhile(lambda step: is_opening(scene, step), scene["steps"])))
+    first = opening if opening > MAX_OPENING else 1
+    own = {*own, *range(first, opening + 1)}
+    essential = {*own, *_list_firsts(scene)}
+    numbers = sorted({*own, *(number for number in news if number > opening)})
+    deeds = {number: each.deed for number, each in news.items() if each.deed and not (number in own or number in full)}
+    stories, notes = {}, {}
+    for part in ([each for each in numbers if each <= fork], [each for each in numbers if each > fork]):
+        groups = _fold(scene, deeds, part)
+        skipped = _find_excess(scene, news, groups, essential)
+        if skipped:
+            count = sum(map(len, skipped.values()))
+            notes[min(skipped)] = f"From here on, the captions skip {spell(count)} change{'s' * (count > 1)}."
+        stories |= {group[-1]: _tell(scene, deeds, group, full) for group in groups if group[-1] not in skipped}
+    return stories | ({opening: ""} if opening else {}), notes
 
 
-def _classify_majorities(scene: Scene) -> dict[int, Hashable]:
-    """Return the kind of each step that elects a leader, commits an entry, or first gives a value a majority."""
-    kinds: dict[int, Hashable] = {}
-    for majority in scene.get("majorities", ()):
-        if "value" not in majority:
-            kinds[majority["step"]] = majority["step"]  # Every election and commit is news.
-        elif majority["value"] not in kinds.values():
-            kinds[majority["step"]] = majority["value"]
-    return kinds
+def _iter_own_moments(scene: Scene) -> Iterator[int]:
+    """Yield the steps that are told by themselves, news or not: violations, partitions, and the reader's moves.
+
+    So is the step that sent what causes a violation, and the first at which what a move sent comes to nothing.
+    """
+    steps = dict(enumerate(scene["steps"], 1))
+    sent = {number: scene["messages"][step["msg"]].sent for number, step in steps.items() if "msg" in step}
+    for verdict in list_told_verdicts(scene):
+        if verdict["violated"] and not verdict.get("eventual"):
+            yield verdict["violated"]
+            if is_counterexample(scene) and sent.get(verdict["violated"]):
+                yield sent[verdict["violated"]]
+    moves = {number: step["kind"] for number, step in steps.items() if "by" in step and step["kind"] != "deliver"}
+    for number, step in steps.items():
+        if "by" in step or "outages" in step:
+            yield number
+        elif (cause := sent.get(number)) in moves:
+            if "stopped" in step or step["kind"] == "drop" or moves[cause] == "duplicate":
+                del moves[cause]
+                yield number
+
+
+def _list_firsts(scene: Scene) -> Iterable[int]:
+    """Return the steps at which each node first crashes, restarts or decides."""
+    marks = [(number, step["node"], step.get("mark")) for number, step in enumerate(scene["steps"], 1)]
+    firsts = {(node, mark): number for number, node, mark in reversed(marks) if mark in ("crash", "restart", "decide")}
+    return firsts.values()
+
+
+def _fold(scene: Scene, deeds: Mapping[int, Deed], numbers: list[int]) -> list[Group]:
+    """Put consecutive steps in one group if different nodes do the same in them. A verdict ends its group."""
+    steps = dict(enumerate(scene["steps"], 1))
+    groups: list[Group] = []
+    for previous, number in pairwise([0, *numbers]):
+        is_alike = previous in deeds and number in deeds and deeds[previous].alike == deeds[number].alike
+        is_open = is_alike and "verdicts" not in steps[previous]
+        if is_open and all(steps[each]["node"] != steps[number]["node"] for each in groups[-1]):
+            groups[-1].append(number)
+        else:
+            groups.append([number])
+    return groups
+
+
+def _find_excess(scene: Scene, news: Mapping[int, News], groups: list[Group], essential: set[int]) -> dict[int, Group]:
+    """Return the groups that the bound leaves out, by their last steps."""
+    kinds = [(news[number].kind, index) for index, group in enumerate(groups) for number in group if number in news]
+    ends = {*dict(kinds).values(), *dict(reversed(kinds)).values()}
+    formed = {majority["step"] for majority in scene.get("majorities", ())}
+    outlined = {index for index in ends if not formed.isdisjoint(groups[index])}
+    optional = [index for index, group in enumerate(groups) if essential.isdisjoint(group)]
+    optional.sort(key=lambda index: (index in outlined, index in ends, abs(2 * index - len(groups))))
+    excess = max(len(groups) + 2 - MAX_MOMENTS, 0)
+    return {groups[index][-1]: groups[index] for index in optional[:excess]}
+
+
+def _tell(scene: Scene, deeds: Mapping[int, Deed], group: Group, full: Collection[int]) -> str:
+    steps = [scene["steps"][number - 1] for number in group]
+    if len(steps) == 1:
+        return steps[0]["caption"] if group[0] in full else steps[0].get("story", steps[0]["caption"])
+    first, *others = {deeds[number] for number in group}
+    names = [scene["names"][node] for node in sorted(step["node"] for step in steps)]
+    return f"{join_phrases(names)} {first.alike if others else first.exact}."

@@ -21,7 +21,7 @@ def tell_verdicts(view_model: RunViewModel, verdicts: Sequence[PropertyStatus]) 
         elif step and verdict["name"] != "Assertion":  # The step's caption has the error.
             yield step, f"{tell_violation(verdict)}."
         if is_termination and verdict["met"] and verdict["met"] not in violated and not list_servers(view_model):
-            yield verdict["met"], _tell_termination(view_model, verdict["met"])
+            yield from _tell_termination(view_model, verdict["met"])
 
 
 def _tell_deadlock(view_model: RunViewModel, step: int) -> str:
@@ -41,9 +41,10 @@ def _sees_split_vote(view_model: RunViewModel, step: int, node: int) -> bool:
     return bool(tally) and all(tally.count(label) <= view_model.system.n // 2 for label in view_model.labels.slots)
 
 
-def _tell_termination(view_model: RunViewModel, step: int) -> str:
+def _tell_termination(view_model: RunViewModel, step: int) -> Iterator[tuple[int, str]]:
     deciders = [node for node, cls in enumerate(view_model.system.classes) if cls.decides]
     live = [view_model.names[node] for node in deciders if view_model.is_up(step, node)]
     if live and len(deciders) < view_model.system.n:
-        return f"Now {join_phrases(live)} {'have' if len(live) > 1 else 'has'} decided."
-    return "Now every node has decided." if len(live) == len(deciders) else "Now every live node has decided."
+        yield step, f"Now {join_phrases(live)} {'have' if len(live) > 1 else 'has'} decided."
+    elif live:
+        yield step, "Now every node has decided." if len(live) == len(deciders) else "Now every live node has decided."

@@ -18,6 +18,7 @@ from consensus_lab.viz.scene.captions.facts import (
     Decided,
     Drew,
     Fact,
+    Gist,
     Printed,
     Recovered,
     Sent,
@@ -34,6 +35,7 @@ MAX_NAMED_FIELDS = 2  # of a message whose contents a story gives
 MAX_STARTS = 3  # that the first caption tells
 # How a story names some well-known fields, and says that they are set.
 FIELD_NOUNS = {
+    "log": "its log",
     "role": "its role",
     "vote": "its vote",
     "voted_for": "its vote",
@@ -43,6 +45,7 @@ FIELD_NOUNS = {
 FIELD_VERBS = {
     "role": ("becomes", "{}"),
     "current_term": ("enters", "term {}"),
+    "round": ("enters", "round {}"),
     "voted_for": ("votes for", "{}"),
     "commit_index": ("marks", "entry {} as committed"),
 }
@@ -54,6 +57,13 @@ class Predicate(NamedTuple):
     verb: str
     rest: str
     is_list: bool = False  # whether `rest` has an "and" of its own
+
+
+class Deed(NamedTuple):
+    """A step as it is told of several nodes, as in "hear Accept from A and accept red"."""
+
+    exact: str
+    alike: str  # the same without the sender, for nodes that hear from different ones
 
 
 class Writer:
@@ -106,9 +116,21 @@ class Writer:
             case _:
                 return view_model.describe_event(view_model.run.events[self._step - 1])
 
-    def join(self, facts: Iterable[Fact], *opening: str) -> str:
+    def tell_deed(self, facts: list[Fact]) -> Deed:
+        """Tell a delivery or a timeout, and then the facts, for a plural subject."""
+        trigger, source = "time out", ""
+        if isinstance(self._event, Deliver):
+            message = self._event.envelope.message
+            verb = "hear" if self._is_brief or self._view_model.fill_caption(message) else "receive"
+            trigger = f"{verb} {self._name_message(message)}"
+            source = f" from {self._view_model.names[self._event.envelope.sender]}"
+        return Deed(self.join(facts, trigger + source, is_plural=True), self.join(facts, trigger, is_plural=True))
+
+    def join(self, facts: Iterable[Fact], *opening: str, is_plural: bool = False) -> str:
         """List what the facts say that the node does, after an `opening` clause if there is one."""
         predicates = [predicate for fact in facts for predicate in self._word(fact)]
+        if is_plural:
+            predicates = [each._replace(verb=_make_plural(each.verb)) for each in predicates]
         groups = [list(group) for _, group in groupby(predicates, key=lambda predicate: predicate.verb)]
         clauses = [f"{group[0].verb} {_join([each.rest for each in group], group[0].is_list)}" for group in groups]
         return _join([*opening, *clauses], not opening and (len(groups[0]) > 1 or groups[0][0].is_list))
@@ -137,7 +159,7 @@ class Writer:
                 yield Predicate("rejects" if is_rejected else "ignores", "it" if self._is_brief else "the message")
             case Recovered(name, is_kept):
                 nouns = {"decided": "its decision"} | (FIELD_NOUNS if self._is_brief else {})
-                yield Predicate("remembers" if is_kept else "has forgotten", nouns.get(name, name))
+                yield Predicate("remembers" if is_kept else "has forgotten", nouns.get(name, f"“{name}”"))
             case Drew(value) | Decided(value):
                 yield Predicate("draws" if isinstance(fact, Drew) else "decides", self._view_model.format_value(value))
             case Changed():
@@ -148,6 +170,8 @@ class Writer:
                 yield Predicate(action, f"its timer “{show(name)}”")
             case Printed(line):
                 yield Predicate("prints", f"“{line}”")
+            case Gist(verb, rest):
+                yield Predicate(verb, rest)
 
     def _word_change(self, change: Changed) -> Predicate:
         name, action, values, key = change
@@ -164,7 +188,9 @@ class Writer:
         if change.name in FIELD_VERBS and change.action == "sets" and not change.key:
             verb, form = FIELD_VERBS[change.name]
             return Predicate(verb, form.format(self._view_model.format_literal(*change.values[0])))
-        if held and held.field == change.name and change.name in VOTE_FIELDS:
+        if change.name == "is_leader" and change.action == "sets":
+            return Predicate("becomes", "leader") if change.values[0][0] else Predicate("steps", "down")
+        if held and held.field == change.name and change.name in (*VOTE_FIELDS, "value"):
             return Predicate(get_field_verbs(held.field).action, shorten(held.label))
         return None
 
@@ -190,6 +216,11 @@ class Writer:
             else:
                 is_list = len(labels) > 1 or (len(receivers) > 1 and not is_broadcast)
                 yield Predicate("sends", f"{join_phrases(labels)} to {names}{times}", is_list)
+
+
+def _make_plural(verb: str) -> str:
+    first, *rest = verb.split()
+    return " ".join([first.removesuffix("s"), *rest])
 
 
 def _join(parts: list[str], is_first_a_list: bool) -> str:

@@ -1,6 +1,5 @@
 """Answer the Raft playground's two requests. ``web/book/requests.md`` lists their fields."""
 
-from itertools import pairwise
 from typing import TypedDict
 
 from consensus_book.chapters.replication.raft_lab.excerpt import LOOKAHEAD, LOOKBEHIND, Excerpt, build_excerpt
@@ -11,7 +10,6 @@ from consensus_book.chapters.replication.raft_scenarios import SCENARIOS
 from consensus_lab import ProtocolError
 from consensus_lab.protocols import Raft
 from consensus_lab.viz.scene.build import build_scene
-from consensus_lab.viz.scene.captions.moments import narrate_moment
 from consensus_lab.viz.scene.types import Scene
 from consensus_lab.widgets.payloads import Entry, KeyMoment, build_entry
 from consensus_lab.widgets.requests.dispatch import Context, Request, handler
@@ -67,19 +65,12 @@ def handle_example(request: Request, _context: Context) -> ExampleReply:
     scenario = SCENARIOS[variant.protocol]
     run = scenario(variant.protocol)
     title = "A known failure"
-    scene = build_scene(run, title)
+    scene = build_scene(run, title, detailed=variant.faulty_steps)
     entry = build_entry("raft", title, [scene], variant.failure)
     return {"stage": {"version": 1, "entries": [entry], "moments": [[_narrate_failure(scene, variant)]]}}
 
 
 def _narrate_failure(scene: Scene, variant: Variant) -> list[KeyMoment]:
-    """Return the scene's key moments, with full captions only where they show the missing rule."""
-    steps = sorted({*variant.faulty_steps, *(step for step, _ in scene.get("moments") or ())})
-    moments: list[KeyMoment] = []
-    for since, step in pairwise([0, *steps]):
-        if step in variant.faulty_steps:
-            text = variant.caption or narrate_moment(scene, since, step)
-        else:
-            text = narrate_moment(scene, since, step, is_brief=True, is_news=False)
-        moments.append({"k": step, "text": text})
-    return moments
+    """Return the scene's key moments, with the variant's own caption where it has one."""
+    written = dict.fromkeys(variant.faulty_steps, variant.caption)
+    return [{"k": step, "text": written.get(step) or text} for step, text in scene.get("moments") or ()]
