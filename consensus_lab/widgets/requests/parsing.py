@@ -54,9 +54,10 @@ def read_unsent(request: Request, run: Run, fork: int) -> list[Value]:
     later = []
     for step, row in enumerate(rows[fork:], fork + 1):
         match row:
-            case ["propose", _time, _node, value, *_] if step not in manual_steps:
-                later.append(value)
-    values = _decode_values(later, run) + _decode_values(request["run"].get("unsent"), run)
+            case ["propose", _time, int(node), data, *_] if step not in manual_steps and node in run.system.nodes:
+                [value] = _decode_values([data], run)
+                later += value if type(value) is tuple and issubclass(run.system.classes[node], Client) else [value]
+    values = later + _decode_values(request["run"].get("unsent"), run)
     made = {
         freeze(event.value) for event in (*run.events[fork:], *run.last.list_events()) if isinstance(event, Propose)
     }

@@ -6,24 +6,19 @@ timeout leaves in any other field. A server with a log has too much bookkeeping 
 """
 
 from consensus_lab.model.events import Deliver, Restart, Timeout
+from consensus_lab.model.values import Value
 from consensus_lab.model.values.snapshots import strict_equal
 from consensus_lab.viz.scene.appearance import VOTE_FIELDS
 from consensus_lab.viz.scene.captions.changes import Changed
-from consensus_lab.viz.scene.captions.facts import Decided, Drew, Fact, Gist, Recovered, Sent, Stopped
+from consensus_lab.viz.scene.captions.facts import Decided, Drew, Fact, Predicate, Recovered, Sent, Stopped
 from consensus_lab.viz.scene.logs import has_log
 from consensus_lab.viz.scene.printing.printer import COLLECTIONS
 from consensus_lab.viz.scene.view_model import RunViewModel
 
-WELL_KNOWN_FIELDS = (*VOTE_FIELDS, "voted_for", "promised", "role", "is_leader", "decided")
+WELL_KNOWN_FIELDS = (*VOTE_FIELDS, "voted_for", "promised", "ballot", "role", "is_leader", "decided")
 TALLIES = {"votes": "the vote", "promises": "the promise", "received": "it"}  # with what each one counts
 # A change to the first field goes without saying if the second changes too.
 IMPLIED_BY = {"promised": "accepted", "proposal": "accepted", "client_value": "ballot", "queue": "answers"}
-
-
-def is_key_field(view_model: RunViewModel, node: int, name: str) -> bool:
-    """Return whether a field is well known or is on its node's card. Without ``card_fields``, any may be."""
-    card = view_model.get_card_fields(node)
-    return card is None or name in (*card, *WELL_KNOWN_FIELDS, "ballot")
 
 
 def is_reply(fact: Fact, sender: int | None) -> bool:
@@ -41,37 +36,33 @@ def select_facts(view_model: RunViewModel, step: int, facts: list[Fact]) -> list
     shown = {*(card or ()), *WELL_KNOWN_FIELDS}
     is_server = has_log(defaults)
     sender = event.envelope.sender if isinstance(event, Deliver) else None
-    changed = {fact.name for fact in facts if isinstance(fact, Changed)}
-    if "current_term" in changed and "voted_for" not in changed and _has_voted(view_model, step):
-        facts = _add_repeated_vote(view_model, step, facts)
     changes = [fact for fact in facts if isinstance(fact, Changed)]
+    changed = {change.name for change in changes}
+    reset = {name for name in changed if strict_equal(fields.get(name), defaults.get(name))}
 
     def is_restored(name: str) -> bool:
         """Return whether ``restart`` has computed a field again, so that it doesn't look forgotten."""
         return strict_equal(fields.get(name), view_model.get_fields(step - 1, event.node).get(name))
 
-    def is_reset(name: str) -> bool:
-        return strict_equal(fields.get(name), defaults.get(name))
-
     def is_outcome(change: Changed) -> bool:
-        name, action, *_ = change
-        if name in TALLIES or IMPLIED_BY.get(name) in changed or action == "changes":
+        if change.name in TALLIES or IMPLIED_BY.get(change.name) in changed or change.action == "changes":
             return False
-        if name in shown:
-            return not (action == "clears" and name in ("role", "voted_for"))
-        return is_key_field(view_model, event.node, name) and not is_reset(name)
+        if change.name in shown:
+            return not (change.action == "clears" and change.name in ("role", "voted_for", "ballot"))
+        return card is None and change.name not in reset
 
-    counts = [Gist("counts", TALLIES[change.name]) for change in changes if _is_count(change, sender)][:1]
     outcomes = list(filter(is_outcome, changes))
-    has_outcome = bool(counts or outcomes) or any(isinstance(fact, Decided) for fact in facts)
+    tallies = [name for name in TALLIES if name in changed and not outcomes and _has_voter(fields[name], sender)]
+    is_explained = bool(is_server or tallies or outcomes) or any(isinstance(fact, Decided) for fact in facts)
 
     def is_told(fact: Fact) -> bool:
         match fact:
             case Changed(name) | Recovered(name, False) if isinstance(event, Restart) and is_restored(name):
                 return False
             case Changed(name):
-                is_cause = isinstance(event, (Deliver, Timeout)) and not (is_server or has_outcome or is_reset(name))
-                return is_cause or fact in outcomes
+                return fact in outcomes or (
+                    isinstance(event, (Deliver, Timeout)) and not (is_explained or name in reset)
+                )
             case Sent() if is_server and sender is not None and "log" in changed:  # It only passes the entry on.
                 return False
             case Sent(messages):  # A lone refusal is told as that, and a reply makes way for several changes.
@@ -84,30 +75,15 @@ def select_facts(view_model: RunViewModel, step: int, facts: list[Fact]) -> list
             case _:
                 return isinstance(fact, Stopped) or (isinstance(fact, Decided) and not is_server)
 
-    return [*([] if outcomes else counts), *filter(is_told, facts)] or [*changes] or facts
+    story = [*(Predicate("counts", TALLIES[name]) for name in tallies[:1]), *filter(is_told, facts)]
+    if "current_term" in changed and "voted_for" not in changed and fields.get("voted_for") is not None:
+        # It votes as it did in the term before, which leaves the field as it is.
+        vote = view_model.format_value(fields["voted_for"], "voted_for", view_model.system.classes[event.node])
+        story = [fact for fact in story if not is_reply(fact, sender)] + [Predicate("votes for", vote)]
+    return sorted(story, key=lambda fact: isinstance(fact, Sent)) or [*changes] or facts
 
 
-def _has_voted(view_model: RunViewModel, step: int) -> bool:
-    """Return whether a server that has a ``voted_for`` asks for votes in a step, or grants one."""
-    sent = [message for _, message in view_model.run.reaction(step).sent]
-    is_voting = any(type(each).__name__ == "RequestVote" or getattr(each, "vote_granted", False) for each in sent)
-    return is_voting and "voted_for" in view_model.get_defaults(view_model.run.events[step - 1].node)
-
-
-def _add_repeated_vote(view_model: RunViewModel, step: int, facts: list[Fact]) -> list[Fact]:
-    """Add the vote of a server that enters a term and votes as it did before, which leaves ``voted_for`` as it is."""
-    node = view_model.run.events[step - 1].node
-    vote = view_model.get_fields(step, node)["voted_for"]
-    change = Changed("voted_for", "sets", [view_model.substitute("voted_for", vote, view_model.system.classes[node])])
-    end = 1 + max(index for index, fact in enumerate(facts) if isinstance(fact, Changed))
-    return [*facts[:end], change, *facts[end:]]
-
-
-def _is_count(change: Changed, sender: int | None) -> bool:
-    """Return whether a change leaves the sender of a message in a tally, alone or with its vote."""
-    if change.name not in TALLIES or sender is None or change.action not in ("adds", "sets"):
-        return False
-    entries = [entry for entry, _ in ([change.key] if change.key else change.values)]
-    if change.action == "sets" and not change.key:
-        entries = entries[0] if isinstance(entries[0], COLLECTIONS) else []
-    return sender in [entry[0] if isinstance(entry, tuple) and entry else entry for entry in entries]
+def _has_voter(tally: Value, node: int | None) -> bool:
+    """Return whether a collection has a node, alone or with its vote."""
+    entries = tally if isinstance(tally, COLLECTIONS) and node is not None else ()
+    return node in [entry[0] if isinstance(entry, tuple) and entry else entry for entry in entries]

@@ -57,14 +57,18 @@ class Printed(NamedTuple):
     line: str
 
 
-class Gist(NamedTuple):
-    """What some changes amount to, which a story tells in their place, as in "counts the vote"."""
+class Predicate(NamedTuple):
+    """A verb and what follows it. Consecutive ones share a verb, as in "sets a to 1 and b to 2".
+
+    Every other record becomes some of these. A story may have one in place of several changes, as in "counts the vote".
+    """
 
     verb: str
     rest: str
+    is_list: bool = False  # whether `rest` has an "and" of its own
 
 
-type Fact = Stopped | Recovered | Drew | Changed | Decided | Sent | Timed | Printed | Gist
+type Fact = Stopped | Recovered | Drew | Changed | Decided | Sent | Timed | Printed | Predicate
 
 
 def list_facts(view_model: RunViewModel, step: int) -> list[Fact]:

@@ -3,85 +3,78 @@
 Such a step changes many fields, and what they amount to is an election, a commit or the loss of some entries.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Hashable, Iterable, Iterator, Mapping
 
 from consensus_lab.model.events import Deliver, Event, Timeout
 from consensus_lab.model.introspection.new_types import DICTS
-from consensus_lab.model.messages import Message
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.snapshots import freeze
 from consensus_lab.viz.scene.captions.changes import Changed
-from consensus_lab.viz.scene.captions.facts import Fact, Gist
+from consensus_lab.viz.scene.captions.facts import Fact, Predicate
 from consensus_lab.viz.scene.captions.writer import Writer
-from consensus_lab.viz.scene.logs import COMMIT_FIELDS, SNAPSHOT, Change, Entry, is_elected, is_following, list_servers
-from consensus_lab.viz.scene.printing.chips import to_text
+from consensus_lab.viz.scene.logs import SNAPSHOT, Change, Entry, is_elected, is_following, list_servers
 from consensus_lab.viz.scene.printing.phrases import join_phrases
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 MAX_COMMANDS = 3  # that a sentence names
-# The fields of a server that change as entries are copied and applied. The entries themselves say what that achieves.
-REPLICATION_FIELDS = ("log", "accepted", "state", "next_index", "match_index", *COMMIT_FIELDS)
 ELECTION_FIELDS = ("role", "is_leader", "current_term")
 
 
-class LogStories:
-    """What the `changes` to a run's logs amount to.
+def tell_logs(
+    view_model: RunViewModel, changes: Iterable[Change], facts: Mapping[int, list[Fact]]
+) -> Iterator[tuple[int, str, str]]:
+    """Yield each step that matters to a log, with its kind, and a story to replace the one made of its `facts`, or "".
 
-    Attributes
-    ----------
-    news : dict
-        The kind of each step that matters: an "append" of an entry that is new or is later discarded, a "discard", or
-        a "milestone", which elects a leader or is the first to commit an entry.
+    The kinds are an "append" of an entry that is new or is later discarded, a "milestone", which elects a leader or
+    is the first to commit an entry, and a "discard".
     """
-
-    def __init__(self, view_model: RunViewModel, changes: Iterable[Change]) -> None:
-        self._view_model = view_model
-        self._committed: dict[int, list[str]] = {}  # by step, like the next
-        self._discarded: dict[int, list[str]] = {}
-        self.news: dict[int, str] = {}
-        seen = set()
-        held: dict[tuple[int, int], tuple[Entry | None, int]] = {}  # by server and index, with the step that brought it
-        for step, node, position, entry in changes:
-            old, taken = held.get((node, position), (None, step))
-            is_kept = entry is SNAPSHOT or (
-                old and entry and (old.command, old.is_no_op) == (entry.command, entry.is_no_op)
+    appends, commits, discards = _follow_entries(changes)
+    servers = list_servers(view_model)
+    asked: dict[Hashable, Value] = {}  # the command of each request so far, by its sender and serial number
+    for step, event in enumerate(view_model.run.events, 1):
+        requests = (message for _, message in view_model.run.reaction(step).sent if "command" in message._fields)
+        asked |= {(event.node, freeze(getattr(each, "serial", None))): each.command for each in requests}
+        is_election = event.node in servers and is_elected(view_model, step, event.node)
+        is_milestone = isinstance(event, (Deliver, Timeout)) and (is_election or step in commits)
+        is_discard = isinstance(event, Deliver) and step in discards
+        if is_milestone and not is_following(view_model, step):
+            phrases = [*(_tell_election(view_model, step, event) if is_election else ())]
+            phrases += _tell_commit(view_model, step, commits[step], asked) if step in commits else ()
+            yield step, "milestone", f"{view_model.names[event.node]} {', and '.join(phrases)}."
+        elif is_milestone or is_discard:
+            told: list[Fact] = [
+                fact for fact in facts[step] if isinstance(fact, Changed) and fact.name in ELECTION_FIELDS
+            ]
+            told += [Predicate("discards", f"{list_commands(discards[step])} from its log")] if is_discard else []
+            told += [Predicate("applies", list_commands(commits[step]))] if is_milestone else []
+            yield (
+                step,
+                "milestone" if is_milestone else "discard",
+                Writer(view_model, step, event.node, is_brief=True).write(told),
             )
-            held[node, position] = entry, taken if is_kept else step
-            if old and old is not SNAPSHOT and not is_kept and isinstance(view_model.run.events[step - 1], Deliver):
-                self._discarded.setdefault(step, []).append(_name_entry(old))
-                self.news.setdefault(taken, "append")
-            if entry and entry is not SNAPSHOT and (position, entry) not in seen:
-                seen.add((position, entry))
-                self.news[step] = "append"
-                if entry.is_committed:
-                    self._committed.setdefault(step, []).append(_name_entry(entry))
-        servers = list_servers(view_model)
-        events = enumerate(view_model.run.events, 1)
-        self._elections = {step for step, e in events if e.node in servers and is_elected(view_model, step, e.node)}
-        self.news |= dict.fromkeys(self._discarded, "discard")
-        self.news |= dict.fromkeys([*self._committed, *self._elections], "milestone")
+        elif step in appends:
+            yield step, "append", ""
 
-    def tell(self, facts: Mapping[int, list[Fact]]) -> Iterator[tuple[int, str]]:
-        """Yield each milestone or discard with its story. `facts` has those that each step would otherwise tell."""
-        view_model = self._view_model
-        for step, kind in self.news.items():
-            event = view_model.run.events[step - 1] if step else None
-            if kind == "append" or not isinstance(event, (Deliver, Timeout)):
-                continue
-            if kind == "discard" or is_following(view_model, step):
-                yield step, Writer(view_model, step, event.node, is_brief=True).write(self._sum_up(step, facts[step]))
-                continue
-            phrases = list(_tell_election(view_model, step, event)) if step in self._elections else []
-            if step in self._committed:
-                phrases += _tell_commit(view_model, step, self._committed[step])
-            yield step, f"{view_model.names[event.node]} {', and '.join(phrases)}."
 
-    def _sum_up(self, step: int, facts: list[Fact]) -> list[Fact]:
-        """Return the facts for a follower's story: any change of its role or term, and what becomes of its entries."""
-        told: list[Fact] = [fact for fact in facts if isinstance(fact, Changed) and fact.name in ELECTION_FIELDS]
-        if step in self._discarded:
-            told.append(Gist("discards", f"{list_commands(self._discarded[step])} from its log"))
-        if step in self._committed:
-            told.append(Gist("applies", list_commands(self._committed[step])))
-        return told
+def _follow_entries(changes: Iterable[Change]) -> tuple[set[int], dict[int, list[str]], dict[int, list[str]]]:
+    """Return the appends that matter, and by step, the commands that it is the first to commit and that it discards."""
+    appends, commits, discards, seen = set(), {}, {}, set()
+    held: dict[tuple[int, int], tuple[Entry | None, int]] = {}  # by server and index, with the step that brought it
+    for step, node, position, entry in changes:
+        old, taken = held.get((node, position), (None, step))
+        is_kept = entry is SNAPSHOT or (
+            old and entry and (old.command, old.is_no_op) == (entry.command, entry.is_no_op)
+        )
+        held[node, position] = entry, taken if is_kept else step
+        if old and old is not SNAPSHOT and not is_kept:
+            discards.setdefault(step, []).append(_name_entry(old))
+            appends.add(taken)
+        if entry and entry is not SNAPSHOT and (position, entry) not in seen:
+            seen.add((position, entry))
+            appends.add(step)
+            if entry.is_committed:
+                commits.setdefault(step, []).append(_name_entry(entry))
+    return appends, commits, discards
 
 
 def _name_entry(entry: Entry) -> str:
@@ -107,26 +100,16 @@ def _tell_election(view_model: RunViewModel, step: int, event: Event) -> Iterato
     yield f"leads term {term}" if term else "leads"
 
 
-def _tell_commit(view_model: RunViewModel, step: int, commands: list[str]) -> Iterator[str]:
+def _tell_commit(
+    view_model: RunViewModel, step: int, commands: list[str], asked: Mapping[Hashable, Value]
+) -> Iterator[str]:
+    """Name the commands, and each client that gets an answer, with the command that it `asked` for if that differs."""
     yield f"commits {list_commands(commands)}"
     answers = []
-    last_sent = dict(view_model.run.reaction(step).sent)  # by receiver
-    for node in sorted(last_sent):
+    for node, answer in sorted(dict(view_model.run.reaction(step).sent).items()):
         if view_model.system.classes[node].client:
-            name = view_model.names[node]
-            command = _find_answered_command(view_model, step, node, last_sent[node])
-            answers.append(name if command in (None, *commands[:MAX_COMMANDS]) else f"{name}’s {command}")
+            name, command = view_model.names[node], asked.get((node, freeze(getattr(answer, "serial", None))))
+            text = "" if command is None else view_model.format_value(command, "entry")
+            answers.append(name if text in ("", *commands[:MAX_COMMANDS]) else f"{name}’s {text}")
     if answers:
         yield f"answers {join_phrases(answers)}"
-
-
-def _find_answered_command(view_model: RunViewModel, step: int, client: int, answer: Message) -> str | None:
-    """Return the command of the client's latest request with the same serial number as `answer`."""
-    for earlier in range(step, 0, -1):
-        if view_model.run.events[earlier - 1].node != client:
-            continue
-        for _, request in view_model.run.reaction(earlier).sent:
-            command = getattr(request, "command", None)
-            if command is not None and getattr(request, "serial", None) == getattr(answer, "serial", None):
-                return to_text(view_model.print_field("entry", command))
-    return None

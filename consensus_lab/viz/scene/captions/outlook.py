@@ -8,7 +8,6 @@ from consensus_lab.model.lifetimes import MessageRecord
 from consensus_lab.model.properties.definitions import Termination
 from consensus_lab.model.properties.fairness import is_paused, omit_delivered
 from consensus_lab.model.run import Run
-from consensus_lab.model.values import Value
 from consensus_lab.viz.scene.captions.log_stories import list_commands
 from consensus_lab.viz.scene.logs import list_servers
 from consensus_lab.viz.scene.majorities import list_members
@@ -39,26 +38,22 @@ def tell_outlook(view_model: RunViewModel, is_endless: bool) -> Iterator[str]:
     yield "This can go on forever." if is_endless else "The run goes on."
 
 
-def tell_unsent(view_model: RunViewModel, unsent: Sequence[Value]) -> Iterator[str]:
+def tell_unsent(view_model: RunViewModel, unsent: Sequence[str]) -> Iterator[str]:
     """Yield a sentence if the fork's original proposes some values later, which the reader might think are lost."""
-    if unsent:
-        noun, verb = ("command", "sent") if list_servers(view_model) else ("proposal", "made")
-        if any(cls.client for cls in view_model.system.classes):  # A client's tuple is several commands.
-            unsent = [command for value in unsent for command in (value if type(value) is tuple else [value])]
-        values = list_commands([view_model.format_proposal(value) for value in unsent])
-        subject = f"{noun}, {values}, isn’t" if len(unsent) == 1 else f"{noun}s, {values}, aren’t"
-        yield f"The original run’s later {subject} {verb} here."
+    noun, verb = ("command", "sent") if list_servers(view_model) else ("proposal", "made")
+    if len(unsent) == 1:
+        yield f"The original run’s later {noun}, {unsent[0]}, isn’t {verb} here."
+    elif unsent:
+        yield f"The original run’s later {noun}s, {list_commands([*unsent])}, aren’t {verb} here."
 
 
 def _describe_shortage(view_model: RunViewModel) -> str:
-    """Say that too few servers are up for the majority that their protocol needs, or return "" if that isn't so."""
+    """Say that some servers are up, but too few for the majority that their protocol needs, or else return ""."""
     run = view_model.run
     servers = run.system.servers
     live = set(servers) - run.last.crashed
     noun = "node" if len(servers) == run.system.n else "server"
-    if servers and not live:
-        return f"Every {noun} is down."
-    if len(live) > len(servers) // 2 or not _lacks_majority(view_model):
+    if not live or len(live) > len(servers) // 2 or not _lacks_majority(view_model):
         return ""
     return f"With {spell(len(live))} of {spell(len(servers))} {noun}s up, there is no majority."
 

@@ -35,13 +35,12 @@ def choose_moments(
     `found` is what `find_news` yields, and `build_scene` describes `fork` and `detailed`.
     """
     steps = scene["steps"]
-    numbers = range(1, len(steps) + 1)
     is_brief = fork is not None or not is_counterexample(scene)
     full = () if is_brief else range(len(steps) + 1) if detailed is None else detailed
     if len(steps) <= MAX_SHORT_RUN and not (is_brief and any("story" in step for step in steps)):
         pairs = enumerate(pairwise(steps), 1)
         shared = {number for number, pair in pairs if all(map(is_idle, pair)) and "verdicts" not in pair[0]}
-        stories = {number: "" for number in numbers if number not in shared}
+        stories = {number: "" for number in range(1, len(steps) + 1) if number not in shared}
         notes = {}
     else:
         own = {*_iter_own_moments(scene), *(detailed or ())}
@@ -67,7 +66,8 @@ def _tell_news(
     opening = len(list(takewhile(lambda step: is_opening(scene, step), scene["steps"])))
     first = opening if opening > MAX_OPENING else 1
     own = {*own, *range(first, opening + 1)}
-    essential = {*own, *_list_firsts(scene)}
+    firsts = {(step["node"], step.get("mark")): number for number, step in reversed([*enumerate(scene["steps"], 1)])}
+    essential = own | {number for (_, mark), number in firsts.items() if mark in ("crash", "restart", "decide")}
     numbers = sorted({*own, *(number for number in news if number > opening)})
     deeds = {number: each.deed for number, each in news.items() if each.deed and not (number in own or number in full)}
     stories, notes = {}, {}
@@ -82,32 +82,14 @@ def _tell_news(
 
 
 def _iter_own_moments(scene: Scene) -> Iterator[int]:
-    """Yield the steps that are told by themselves, news or not: violations, partitions, and the reader's moves.
-
-    So is the step that sent what causes a violation, and the first at which what a move sent comes to nothing.
-    """
-    steps = dict(enumerate(scene["steps"], 1))
-    sent = {number: scene["messages"][step["msg"]].sent for number, step in steps.items() if "msg" in step}
+    """Yield the reader's moves, partitions and violations. In a counterexample, add what sent the fatal message."""
+    steps = scene["steps"]
+    yield from (number for number, step in enumerate(steps, 1) if "by" in step or "outages" in step)
     for verdict in list_told_verdicts(scene):
-        if verdict["violated"] and not verdict.get("eventual"):
-            yield verdict["violated"]
-            if is_counterexample(scene) and sent.get(verdict["violated"]):
-                yield sent[verdict["violated"]]
-    moves = {number: step["kind"] for number, step in steps.items() if "by" in step and step["kind"] != "deliver"}
-    for number, step in steps.items():
-        if "by" in step or "outages" in step:
+        if (number := verdict["violated"]) and not verdict.get("eventual"):
             yield number
-        elif (cause := sent.get(number)) in moves:
-            if "stopped" in step or step["kind"] == "drop" or moves[cause] == "duplicate":
-                del moves[cause]
-                yield number
-
-
-def _list_firsts(scene: Scene) -> Iterable[int]:
-    """Return the steps at which each node first crashes, restarts or decides."""
-    marks = [(number, step["node"], step.get("mark")) for number, step in enumerate(scene["steps"], 1)]
-    firsts = {(node, mark): number for number, node, mark in reversed(marks) if mark in ("crash", "restart", "decide")}
-    return firsts.values()
+            if is_counterexample(scene) and "msg" in (step := steps[number - 1]):
+                yield scene["messages"][step["msg"]].sent or number
 
 
 def _fold(scene: Scene, deeds: Mapping[int, Deed], numbers: list[int]) -> list[Group]:

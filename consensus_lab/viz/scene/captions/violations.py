@@ -28,17 +28,7 @@ def _tell_deadlock(view_model: RunViewModel, step: int) -> str:
     waiting = Termination().undecided(view_model.run.configurations[step])
     names = join_phrases(view_model.names[node] for node in waiting)
     outcome = f"{names} {'has' if len(waiting) == 1 else 'have'} not decided"
-    if view_model.run.configurations[step].decisions:
-        return f"Nothing more can happen, and {outcome}."
-    is_split = all(_sees_split_vote(view_model, step, node) for node in waiting)
-    cause = "No value has a majority, nothing more can happen" if is_split else "Nothing more can happen"
-    return f"{cause}, and {'nobody has decided' if len(waiting) == view_model.system.n else outcome}."
-
-
-def _sees_split_vote(view_model: RunViewModel, step: int, node: int) -> bool:
-    """Return whether a node keeps a tally, in which no value has a majority."""
-    tally = view_model.get_tally(step, node)
-    return bool(tally) and all(tally.count(label) <= view_model.system.n // 2 for label in view_model.labels.slots)
+    return f"Nothing more can happen, and {'nobody has decided' if len(waiting) == view_model.system.n else outcome}."
 
 
 def _tell_termination(view_model: RunViewModel, step: int) -> Iterator[tuple[int, str]]:

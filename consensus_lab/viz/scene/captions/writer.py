@@ -5,6 +5,7 @@ to 1A and sends Promise 1A accepted none to A." A story is one sentence, and lea
 picture: "B hears Prepare 1A from A, sets promised to 1A, and replies with Promise."
 """
 
+import re
 from collections.abc import Iterable, Iterator
 from itertools import groupby
 from typing import NamedTuple
@@ -18,7 +19,7 @@ from consensus_lab.viz.scene.captions.facts import (
     Decided,
     Drew,
     Fact,
-    Gist,
+    Predicate,
     Printed,
     Recovered,
     Sent,
@@ -49,14 +50,6 @@ FIELD_VERBS = {
     "voted_for": ("votes for", "{}"),
     "commit_index": ("marks", "entry {} as committed"),
 }
-
-
-class Predicate(NamedTuple):
-    """A verb and what follows it. Consecutive ones share a verb, as in "sets a to 1 and b to 2"."""
-
-    verb: str
-    rest: str
-    is_list: bool = False  # whether `rest` has an "and" of its own
 
 
 class Deed(NamedTuple):
@@ -129,10 +122,11 @@ class Writer:
     def join(self, facts: Iterable[Fact], *opening: str, is_plural: bool = False) -> str:
         """List what the facts say that the node does, after an `opening` clause if there is one."""
         predicates = [predicate for fact in facts for predicate in self._word(fact)]
-        if is_plural:
-            predicates = [each._replace(verb=_make_plural(each.verb)) for each in predicates]
         groups = [list(group) for _, group in groupby(predicates, key=lambda predicate: predicate.verb)]
-        clauses = [f"{group[0].verb} {_join([each.rest for each in group], group[0].is_list)}" for group in groups]
+        verbs = [re.sub(r"s\b", "", group[0].verb, count=1) if is_plural else group[0].verb for group in groups]
+        clauses = [
+            f"{verb} {_join([each.rest for each in group], group[0].is_list)}" for verb, group in zip(verbs, groups)
+        ]
         return _join([*opening, *clauses], not opening and (len(groups[0]) > 1 or groups[0][0].is_list))
 
     def _tell_crash(self) -> str:
@@ -170,8 +164,8 @@ class Writer:
                 yield Predicate(action, f"its timer “{show(name)}”")
             case Printed(line):
                 yield Predicate("prints", f"“{line}”")
-            case Gist(verb, rest):
-                yield Predicate(verb, rest)
+            case Predicate():
+                yield fact
 
     def _word_change(self, change: Changed) -> Predicate:
         name, action, values, key = change
@@ -216,11 +210,6 @@ class Writer:
             else:
                 is_list = len(labels) > 1 or (len(receivers) > 1 and not is_broadcast)
                 yield Predicate("sends", f"{join_phrases(labels)} to {names}{times}", is_list)
-
-
-def _make_plural(verb: str) -> str:
-    first, *rest = verb.split()
-    return " ".join([first.removesuffix("s"), *rest])
 
 
 def _join(parts: list[str], is_first_a_list: bool) -> str:
