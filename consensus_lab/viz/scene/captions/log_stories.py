@@ -3,75 +3,86 @@
 Such a step changes many fields, and what they amount to is an election, a commit or the loss of some entries.
 """
 
-from collections.abc import Iterable, Iterator
-from typing import NamedTuple
+from collections.abc import Hashable, Iterable, Iterator, Mapping
 
 from consensus_lab.model.events import Deliver, Event, Timeout
 from consensus_lab.model.introspection.new_types import DICTS
-from consensus_lab.model.messages import Message
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.snapshots import freeze
+from consensus_lab.viz.scene.captions.changes import Changed
+from consensus_lab.viz.scene.captions.facts import Fact, Predicate
 from consensus_lab.viz.scene.captions.writer import Writer
 from consensus_lab.viz.scene.logs import SNAPSHOT, Change, Entry, is_elected, is_following, list_servers
-from consensus_lab.viz.scene.printing.chips import to_text
 from consensus_lab.viz.scene.printing.phrases import join_phrases
 from consensus_lab.viz.scene.view_model import RunViewModel
 
-MAX_COMMANDS = 3  # that a commit names
+MAX_COMMANDS = 3  # that a sentence names
+ELECTION_FIELDS = ("role", "is_leader", "current_term")
 
 
-def tell_milestones(view_model: RunViewModel, changes: Iterable[Change]) -> Iterator[tuple[int, str]]:
-    """Yield each step that elects a leader or is the first to commit an entry, with a story that says so."""
-    commands: dict[int, list[str]] = {}  # by step
-    committed = set()
-    for step, _node, position, entry in changes:
-        if entry and entry.is_committed and entry is not SNAPSHOT and (position, entry) not in committed:
-            committed.add((position, entry))
-            commands.setdefault(step, []).append(_name_entry(entry))
+def tell_logs(
+    view_model: RunViewModel, changes: Iterable[Change], facts: Mapping[int, list[Fact]]
+) -> Iterator[tuple[int, str, str]]:
+    """Yield each step that matters to a log, with its kind, and a story to replace the one made of its `facts`, or "".
+
+    The kinds are an "append" of an entry that is new or is later discarded, a "milestone", which elects a leader or
+    is the first to commit an entry, and a "discard".
+    """
+    appends, commits, discards = _follow_entries(changes)
     servers = list_servers(view_model)
+    asked: dict[Hashable, Value] = {}  # the command of each request so far, by its sender and serial number
     for step, event in enumerate(view_model.run.events, 1):
-        phrases = []
-        if event.node in servers and is_elected(view_model, step, event.node):
-            phrases += _tell_election(view_model, step, event)
-        if step in commands:
-            phrases += _tell_commit(view_model, step, commands[step])
-        if phrases and isinstance(event, (Deliver, Timeout)):
-            yield step, f"{view_model.names[event.node]} {', and '.join(phrases)}."
+        requests = (message for _, message in view_model.run.reaction(step).sent if "command" in message._fields)
+        asked |= {(event.node, freeze(getattr(each, "serial", None))): each.command for each in requests}
+        is_election = event.node in servers and is_elected(view_model, step, event.node)
+        is_milestone = isinstance(event, (Deliver, Timeout)) and (is_election or step in commits)
+        is_discard = isinstance(event, Deliver) and step in discards
+        if is_milestone and not is_following(view_model, step):
+            phrases = [*(_tell_election(view_model, step, event) if is_election else ())]
+            phrases += _tell_commit(view_model, step, commits[step], asked) if step in commits else ()
+            yield step, "milestone", f"{view_model.names[event.node]} {', and '.join(phrases)}."
+        elif is_milestone or is_discard:
+            told: list[Fact] = [
+                fact for fact in facts[step] if isinstance(fact, Changed) and fact.name in ELECTION_FIELDS
+            ]
+            told += [Predicate("discards", f"{list_commands(discards[step])} from its log")] if is_discard else []
+            told += [Predicate("applies", list_commands(commits[step]))] if is_milestone else []
+            yield (
+                step,
+                "milestone" if is_milestone else "discard",
+                Writer(view_model, step, event.node, is_brief=True).write(told),
+            )
+        elif step in appends:
+            yield step, "append", ""
 
 
-class Discard(NamedTuple):
-    """The story of a server that discards entries, and the step at which it took the first of them."""
-
-    story: str
-    taken: int
-
-
-def tell_discards(view_model: RunViewModel, changes: Iterable[Change]) -> dict[int, Discard]:
-    """Describe each step at which a message makes a server remove or overwrite entries of its log."""
-    entries: dict[tuple[int, int], Entry | None] = {}  # by server and index
-    taken: dict[tuple[int, int], int] = {}  # likewise, the step at which the entry's command arrived
-    discarded: dict[int, list[tuple[int, str]]] = {}  # by step
+def _follow_entries(changes: Iterable[Change]) -> tuple[set[int], dict[int, list[str]], dict[int, list[str]]]:
+    """Return the appends that matter, and by step, the commands that it is the first to commit and that it discards."""
+    appends, commits, discards, seen = set(), {}, {}, set()
+    held: dict[tuple[int, int], tuple[Entry | None, int]] = {}  # by server and index, with the step that brought it
     for step, node, position, entry in changes:
-        old = entries.get((node, position))
-        entries[node, position] = entry
-        is_kept = entry is SNAPSHOT or (old and entry and old.command == entry.command)
+        old, taken = held.get((node, position), (None, step))
+        is_kept = entry is SNAPSHOT or (
+            old and entry and (old.command, old.is_no_op) == (entry.command, entry.is_no_op)
+        )
+        held[node, position] = entry, taken if is_kept else step
         if old and old is not SNAPSHOT and not is_kept:
-            discarded.setdefault(step, []).append((taken[node, position], _name_entry(old)))
-        if not (old and is_kept):
-            taken[node, position] = step
-    discards = {}
-    for step, lost in discarded.items():
-        event = view_model.run.events[step - 1]
-        if isinstance(event, Deliver):
-            trigger = Writer(view_model, step, event.node, is_brief=True).tell_trigger()
-            commands = _list_commands([command for _, command in lost])
-            discards[step] = Discard(f"{trigger} and discards {commands} from its log.", min(lost)[0])
-    return discards
+            discards.setdefault(step, []).append(_name_entry(old))
+            appends.add(taken)
+        if entry and entry is not SNAPSHOT and (position, entry) not in seen:
+            seen.add((position, entry))
+            appends.add(step)
+            if entry.is_committed:
+                commits.setdefault(step, []).append(_name_entry(entry))
+    return appends, commits, discards
 
 
 def _name_entry(entry: Entry) -> str:
-    return "a no-op" if entry.command == "no-op" else entry.command
+    return "a no-op" if entry.is_no_op else entry.command
 
 
-def _list_commands(commands: list[str]) -> str:
+def list_commands(commands: list[str]) -> str:
+    """Name the first few commands, and count the others."""
     if len(commands) > MAX_COMMANDS:
         commands = [*commands[:MAX_COMMANDS], f"{len(commands) - MAX_COMMANDS} more"]
     return join_phrases(commands)
@@ -89,27 +100,16 @@ def _tell_election(view_model: RunViewModel, step: int, event: Event) -> Iterato
     yield f"leads term {term}" if term else "leads"
 
 
-def _tell_commit(view_model: RunViewModel, step: int, commands: list[str]) -> Iterator[str]:
-    verb = "applies" if is_following(view_model, step) else "commits"
-    yield f"{verb} {_list_commands(commands)}"
+def _tell_commit(
+    view_model: RunViewModel, step: int, commands: list[str], asked: Mapping[Hashable, Value]
+) -> Iterator[str]:
+    """Name the commands, and each client that gets an answer, with the command that it `asked` for if that differs."""
+    yield f"commits {list_commands(commands)}"
     answers = []
-    last_sent = dict(view_model.run.reaction(step).sent)  # by receiver
-    for node in sorted(last_sent):
+    for node, answer in sorted(dict(view_model.run.reaction(step).sent).items()):
         if view_model.system.classes[node].client:
-            name = view_model.names[node]
-            command = _find_answered_command(view_model, step, node, last_sent[node])
-            answers.append(name if command in (None, *commands[:MAX_COMMANDS]) else f"{name}’s {command}")
+            name, command = view_model.names[node], asked.get((node, freeze(getattr(answer, "serial", None))))
+            text = "" if command is None else view_model.format_value(command, "entry")
+            answers.append(name if text in ("", *commands[:MAX_COMMANDS]) else f"{name}’s {text}")
     if answers:
         yield f"answers {join_phrases(answers)}"
-
-
-def _find_answered_command(view_model: RunViewModel, step: int, client: int, answer: Message) -> str | None:
-    """Return the command of the client's latest request with the same serial number as `answer`."""
-    for earlier in range(step, 0, -1):
-        if view_model.run.events[earlier - 1].node != client:
-            continue
-        for _, request in view_model.run.reaction(earlier).sent:
-            command = getattr(request, "command", None)
-            if command is not None and getattr(request, "serial", None) == getattr(answer, "serial", None):
-                return to_text(view_model.print_field("entry", command))
-    return None

@@ -1,6 +1,6 @@
 """Say what holds a reader's fork up at its last step, and whether it would go on."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from math import inf
 
 from consensus_lab.model.events import Propose
@@ -8,6 +8,7 @@ from consensus_lab.model.lifetimes import MessageRecord
 from consensus_lab.model.properties.definitions import Termination
 from consensus_lab.model.properties.fairness import is_paused, omit_delivered
 from consensus_lab.model.run import Run
+from consensus_lab.viz.scene.captions.log_stories import list_commands
 from consensus_lab.viz.scene.logs import list_servers
 from consensus_lab.viz.scene.majorities import list_members
 from consensus_lab.viz.scene.methods import needs_majority
@@ -37,15 +38,22 @@ def tell_outlook(view_model: RunViewModel, is_endless: bool) -> Iterator[str]:
     yield "This can go on forever." if is_endless else "The run goes on."
 
 
+def tell_unsent(view_model: RunViewModel, unsent: Sequence[str]) -> Iterator[str]:
+    """Yield a sentence if the fork's original proposes some values later, which the reader might think are lost."""
+    noun, verb = ("command", "sent") if list_servers(view_model) else ("proposal", "made")
+    if len(unsent) == 1:
+        yield f"The original run’s later {noun}, {unsent[0]}, isn’t {verb} here."
+    elif unsent:
+        yield f"The original run’s later {noun}s, {list_commands([*unsent])}, aren’t {verb} here."
+
+
 def _describe_shortage(view_model: RunViewModel) -> str:
-    """Say that too few servers are up for the majority that their protocol needs, or return "" if that isn't so."""
+    """Say that some servers are up, but too few for the majority that their protocol needs, or else return ""."""
     run = view_model.run
     servers = run.system.servers
     live = set(servers) - run.last.crashed
     noun = "node" if len(servers) == run.system.n else "server"
-    if servers and not live:
-        return f"Every {noun} is down."
-    if len(live) > len(servers) // 2 or not _lacks_majority(view_model):
+    if not live or len(live) > len(servers) // 2 or not _lacks_majority(view_model):
         return ""
     return f"With {spell(len(live))} of {spell(len(servers))} {noun}s up, there is no majority."
 

@@ -32,7 +32,5 @@ def summarize_step(view_model: RunViewModel, step: int) -> StepSummary:
             if not view_model.system.classes[event.node].decides:  # It isn't a step toward a decision.
                 verb = f"sets {after.held.field} to"
         return {"effect": f"{verb} {shorten(after.held.label, MAX_LABEL)}", "mark": "vote"}
-    stop = view_model.find_stop(step)
-    if stop == "ignored" and view_model.is_literal:
-        return {"effect": "no change"}
+    stop = "no change" if view_model.is_idle(step) else view_model.find_stop(step)
     return {"effect": stop} if stop else {}

@@ -5,6 +5,7 @@ to 1A and sends Promise 1A accepted none to A." A story is one sentence, and lea
 picture: "B hears Prepare 1A from A, sets promised to 1A, and replies with Promise."
 """
 
+import re
 from collections.abc import Iterable, Iterator
 from itertools import groupby
 from typing import NamedTuple
@@ -18,6 +19,7 @@ from consensus_lab.viz.scene.captions.facts import (
     Decided,
     Drew,
     Fact,
+    Predicate,
     Printed,
     Recovered,
     Sent,
@@ -35,6 +37,7 @@ MAX_NAMED_FIELDS = 2  # of a message whose contents a story gives
 MAX_STARTS = 3  # that the first caption tells
 # How a story names some well-known fields, and says that they are set.
 FIELD_NOUNS = {
+    "log": "its log",
     "role": "its role",
     "vote": "its vote",
     "voted_for": "its vote",
@@ -44,17 +47,17 @@ FIELD_NOUNS = {
 FIELD_VERBS = {
     "role": ("becomes", "{}"),
     "current_term": ("enters", "term {}"),
+    "round": ("enters", "round {}"),
     "voted_for": ("votes for", "{}"),
     "commit_index": ("marks", "entry {} as committed"),
 }
 
 
-class Predicate(NamedTuple):
-    """A verb and what follows it. Consecutive ones share a verb, as in "sets a to 1 and b to 2"."""
+class Deed(NamedTuple):
+    """A step as it is told of several nodes, as in "hear Accept from A and accept red"."""
 
-    verb: str
-    rest: str
-    is_list: bool = False  # whether `rest` has an "and" of its own
+    exact: str
+    alike: str  # the same without the sender, for nodes that hear from different ones
 
 
 class Writer:
@@ -86,7 +89,7 @@ class Writer:
             return f"{trigger}. {self._name} {failure}." + (f" It {self.join(facts)}." if facts else "")
         if not facts:
             return f"{trigger}. {'It had no state to lose' if isinstance(event, Restart) else 'Nothing changes'}."
-        if self._view_model.is_literal and self._view_model.find_stop(self._step) == "ignored":
+        if self._view_model.is_idle(self._step):
             output = [fact for fact in facts if isinstance(fact, Printed)]
             return (
                 f"{trigger}. It {self.join(output)}, and nothing changes." if output else f"{trigger}. Nothing changes."
@@ -115,11 +118,24 @@ class Writer:
             case _:
                 return view_model.describe_event(view_model.run.events[self._step - 1])
 
-    def join(self, facts: Iterable[Fact], *opening: str) -> str:
+    def tell_deed(self, facts: list[Fact]) -> Deed:
+        """Tell a delivery or a timeout, and then the facts, for a plural subject."""
+        trigger, source = "time out", ""
+        if isinstance(self._event, Deliver):
+            message = self._event.envelope.message
+            verb = "hear" if self._is_brief or self._view_model.fill_caption(message) else "receive"
+            trigger = f"{verb} {self._name_message(message)}"
+            source = f" from {self._view_model.names[self._event.envelope.sender]}"
+        return Deed(self.join(facts, trigger + source, is_plural=True), self.join(facts, trigger, is_plural=True))
+
+    def join(self, facts: Iterable[Fact], *opening: str, is_plural: bool = False) -> str:
         """List what the facts say that the node does, after an `opening` clause if there is one."""
         predicates = [predicate for fact in facts for predicate in self._word(fact)]
         groups = [list(group) for _, group in groupby(predicates, key=lambda predicate: predicate.verb)]
-        clauses = [f"{group[0].verb} {_join([each.rest for each in group], group[0].is_list)}" for group in groups]
+        verbs = [re.sub(r"s\b", "", group[0].verb, count=1) if is_plural else group[0].verb for group in groups]
+        clauses = [
+            f"{verb} {_join([each.rest for each in group], group[0].is_list)}" for verb, group in zip(verbs, groups)
+        ]
         return _join([*opening, *clauses], not opening and (len(groups[0]) > 1 or groups[0][0].is_list))
 
     def _tell_crash(self) -> str:
@@ -146,7 +162,7 @@ class Writer:
                 yield Predicate("rejects" if is_rejected else "ignores", "it" if self._is_brief else "the message")
             case Recovered(name, is_kept):
                 nouns = {"decided": "its decision"} | (FIELD_NOUNS if self._is_brief else {})
-                yield Predicate("remembers" if is_kept else "has forgotten", nouns.get(name, name))
+                yield Predicate("remembers" if is_kept else "has forgotten", nouns.get(name, f"“{name}”"))
             case Drew(value) | Decided(value):
                 yield Predicate("draws" if isinstance(fact, Drew) else "decides", self._view_model.format_value(value))
             case Changed():
@@ -157,6 +173,8 @@ class Writer:
                 yield Predicate(action, f"its timer “{show(name)}”")
             case Printed(line):
                 yield Predicate("prints", f"“{line}”")
+            case Predicate():
+                yield fact
 
     def _word_change(self, change: Changed) -> Predicate:
         name, action, values, key = change
@@ -173,7 +191,9 @@ class Writer:
         if change.name in FIELD_VERBS and change.action == "sets" and not change.key:
             verb, form = FIELD_VERBS[change.name]
             return Predicate(verb, form.format(self._view_model.format_literal(*change.values[0])))
-        if held and held.field == change.name and change.name in VOTE_FIELDS:
+        if change.name == "is_leader" and change.action == "sets":
+            return Predicate("becomes", "leader") if change.values[0][0] else Predicate("steps", "down")
+        if held and held.field == change.name and change.name in (*VOTE_FIELDS, "value"):
             return Predicate(get_field_verbs(held.field).action, shorten(held.label))
         return None
 
