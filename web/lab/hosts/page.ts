@@ -10,9 +10,10 @@
 
 import { getErrorMessage, isRetryable } from "../shared/values.ts";
 import { loadFonts } from "../shared/text.ts";
+import { createStore } from "../shared/store.ts";
 import { unpack } from "../shared/compression.ts";
 import type { SendRequest, Services } from "../ui/services.ts";
-import type { Address, Mount, Mounted, MountOptions } from "../ui/mount.tsx";
+import type { Address, Handle, Mount, Mounted, MountOptions } from "../ui/mount.tsx";
 import { mountLazily, waitForFrame, waitForPaint } from "./lazy_mount.ts";
 import { createLinks, listWidgets } from "./links.ts";
 import { createLoader } from "./loader.ts";
@@ -150,6 +151,17 @@ function printFallback(element: HTMLElement, fallback: NodeListOf<Element>) {
   });
 }
 
+/** Have a saved page return to its step after a reload, which is what some clickers' Start does. */
+function keepStep(handle: Handle | null | undefined, isReturning: boolean) {
+  const name = `step ${location.pathname} ${document.title}`;
+  const store = createStore("sessionStorage", name, ({ query }) => ({ query: `${query ?? ""}` }));
+  const { query } = store.read();
+  if (isReturning && query) handle?.openLink(new URLSearchParams(query));
+  addEventListener("pagehide", async () =>
+    store.write({ query: `${(await handle?.createQuery()) ?? ""}` }),
+  );
+}
+
 /** Return a function that mounts a widget, unless it is mounted already. */
 function createMounter(
   services: Services,
@@ -180,7 +192,7 @@ function createMounter(
       request: addSource(services.request, payload.source),
       address: getAddress(element),
     };
-    printFallback(element, fallback);
+    if (!services.isProjected) printFallback(element, fallback);
     const kind = element.dataset.widget!;
     // Mount after this frame's scroll event, from which the book notes the reader's place.
     if (scrollY) await waitForFrame();
@@ -224,10 +236,18 @@ export async function start(site: Site = {}) {
 
   addEventListener("hashchange", () => links.follow(mount));
   const [navigation] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
-  await links.follow(mount, { isReturning: /reload|back_forward/.test(navigation?.type) });
+  const isReturning = /reload|back_forward/.test(navigation?.type);
+  await links.follow(mount, { isReturning });
   await mountLazily(listWidgets(), mount);
+  if (site.isProjected) keepStep((await mount(listWidgets()[0]))?.handle, isReturning);
   document.dispatchEvent(new Event("window-drawn"));
-  // Fetch the remaining widgets' bundles now, so that they still mount if the reader goes offline
+  // Fetch the remaining widgets' files now, so that they still mount if the reader goes offline
   // or a new deployment replaces the files. A failure is reported when the widget mounts.
   for (const element of listWidgets()) loadBundle(element).catch(() => {});
+  whenIdle(() => {
+    for (const element of listWidgets().filter(({ dataset }) => dataset.widget === "experiment"))
+      getPayload(element)
+        .then(({ file }) => file && services.load(file))
+        .catch(() => {});
+  });
 }

@@ -5,7 +5,7 @@
  * `data-at`, and those of a message with `data-m`, which is how an event finds its target.
  */
 
-import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import type { Run } from "../scene/run.ts";
 import type { Timing } from "../scene/timing.ts";
 import { createRuler, type Ruler } from "../shared/text.ts";
@@ -13,9 +13,10 @@ import { classes } from "../shared/values.ts";
 import { findFocused, NO_SCROLL, useSize } from "../ui/hooks.ts";
 import { useServices } from "../ui/services.ts";
 import { Text } from "../ui/text.tsx";
-import { type Display, type Frame, hasTimesButton, type Target } from "../views/view.ts";
+import type { Display, Frame, Target } from "../views/view.ts";
 import { createView } from "../views/views.ts";
 import { usePanning } from "./panning.ts";
+import { usePaper } from "./paper.tsx";
 
 const rulers = new Map<string, Ruler>(); // by font family
 
@@ -45,9 +46,9 @@ export function findGlyph(root: Element | null, { node, msg }: Target) {
 }
 
 /** Focus a target that was moved or redrawn. A message that has ended passes focus to its receiver. */
-function restoreFocus(root: HTMLElement, run: Run, target: Target) {
-  const receiver = run.messages[target.msg ?? -1]?.to;
-  const glyphs = [findGlyph(root, target), findGlyph(root, { node: receiver })];
+function restoreFocus(root: HTMLElement, run: Run, target: Target | null) {
+  const receiver = run.messages[target?.msg ?? -1]?.to;
+  const glyphs = [target && findGlyph(root, target), findGlyph(root, { node: receiver })];
   const glyph = glyphs.find((candidate) => candidate?.hasAttribute("tabindex"));
   const successor = glyph ?? root.closest<HTMLElement>("[tabindex]");
   successor?.focus(NO_SCROLL);
@@ -69,6 +70,8 @@ interface Props {
   /** Called with null for a click on the background. */
   onSelect?(target: Target | null): void;
   onHover?(target: Target | null): void;
+  /** Adds the button that switches `frame.showsTimes`. */
+  onTimes?(): void;
 }
 
 export function Picture(props: Props) {
@@ -83,43 +86,53 @@ export function Picture(props: Props) {
     findTarget = (event) => toTarget(event.target),
     onSelect,
     onHover,
+    onTimes,
   } = props;
   const { preload } = useServices();
   const { ref, width } = useSize();
   // What was under the pointer when it went down. A click selects this, because during playback
   // the glyph may have moved away or been redrawn by the time of the release.
   const pressed = useRef<Target | null>(null);
+  const wasDragged = useRef(false);
+  const size = { width: width / zoom, maxHeight: maxHeight / zoom };
+  const getContext = () => ({ ...display, ...size, run, timing, ruler: getRuler(ref.current!) });
   const view = useMemo(() => {
     if (!width || maxHeight <= 0) return null;
-    const size = { width: width / zoom, maxHeight: maxHeight / zoom };
-    const view = createView({ ...display, ...size, run, timing, ruler: getRuler(ref.current!) });
+    const view = createView(getContext());
     view.el.setAttribute("height", `${Number(view.el.getAttribute("height")) * zoom}`);
     return view;
   }, [run, timing, width, maxHeight, zoom, JSON.stringify(display)]);
 
-  const { pan, handleScroll } = usePanning(ref, view, frame.u, zoom);
-  const [showsTimes, setShowsTimes] = useState(false);
+  const { pan, handleScroll, drag } = usePanning(ref, view, frame.u, zoom);
+  usePaper(ref, getContext, frame);
   const range = (view?.panRange ?? 0) * zoom;
 
   useLayoutEffect(() => {
     const root = ref.current!;
     if (!view) return;
-    const focused = toTarget(findFocused(root));
+    const focused = findFocused(root);
     if (root.firstChild !== view.el) {
       root.querySelector(":scope > svg")?.remove();
       root.prepend(view.el);
     }
-    view.draw({ ...frame, pan, showsTimes });
-    if (focused && !findFocused(root)) restoreFocus(root, run, focused);
+    view.draw({ ...frame, pan });
+    if (focused && !findFocused(root)) restoreFocus(root, run, toTarget(focused));
   });
 
-  function select(target: Target | null) {
+  /** Press a button that moves the window, or else select a target. */
+  function activate(event: Event, target: Target | null) {
+    const side = (event.target as Element).closest<SVGElement>("[data-pan]")?.dataset.pan;
+    if (side) return ref.current!.scrollBy(Number(side) * view!.stride! * zoom, 0);
     if (target && needsPython) preload?.();
     onSelect?.(target);
   }
   function handlePress(event: PointerEvent) {
     const isMainButton = !event.button;
     pressed.current = isMainButton ? findTarget(event) : null;
+    wasDragged.current = false;
+    const isOnView = range > 0 && view!.el.contains(event.target as Node); // and not the scrollbar
+    if (isOnView && isMainButton && event.pointerType === "mouse")
+      drag(event, () => (wasDragged.current = true));
   }
   function handleRelease(event: PointerEvent) {
     // The browser sends no click if the element was redrawn while the mouse button was down. So
@@ -130,21 +143,20 @@ export function Picture(props: Props) {
     });
   }
   function handleClick(event: MouseEvent) {
-    select(pressed.current ?? toTarget(event.target));
+    if (!wasDragged.current) activate(event, pressed.current ?? toTarget(event.target));
     pressed.current = null;
   }
   function handleKey(event: KeyboardEvent) {
-    const target = toTarget(event.target);
-    if (!target || (event.key !== "Enter" && event.key !== " ")) return;
+    const isOnGlyph = event.target instanceof SVGElement;
+    if (!isOnGlyph || (event.key !== "Enter" && event.key !== " ")) return;
     event.preventDefault();
-    select(target);
+    activate(event, toTarget(event.target));
   }
 
   return (
     <div
       ref={ref}
       class={classes("cl-picture", range > 0 && "windowed")}
-      tabindex={range > 0 ? 0 : undefined}
       onScroll={handleScroll}
       onPointerDown={handlePress}
       onPointerUp={handleRelease}
@@ -155,14 +167,14 @@ export function Picture(props: Props) {
       onPointerLeave={onHover && (() => onHover(null))}
     >
       {range > 0 && <div class="cl-pan-range" style={{ width: `calc(100% + ${range}px)` }} />}
-      {hasTimesButton({ ...display, run }) && (
+      {onTimes && (
         <button
           class="cl-times"
-          aria-pressed={showsTimes}
+          aria-pressed={!!frame.showsTimes}
           onPointerDown={(event) => event.stopPropagation()}
           onClick={(event) => {
             event.stopPropagation();
-            setShowsTimes(!showsTimes);
+            onTimes();
           }}
         >
           <Text>Times</Text>

@@ -187,9 +187,11 @@ export class Explorer {
 
   /* -- Links -- */
 
+  createQuery() {
+    return createQuery(this.session.value, this.target.value);
+  }
   copyLink(address: Address) {
-    const create = async () =>
-      address.createLink(await createQuery(this.session.value, this.target.value));
+    const create = async () => address.createLink(await this.createQuery());
     return copyLink(this.tasks, create, "Link to this event copied.");
   }
   /** Open the run of a link. It is a recorded one, unless the link has the run itself as `data`. */

@@ -29,6 +29,7 @@ export function Stage({ payload, address, handle, onStep, onRun }: WidgetProps<P
       goTo: (k) => player.seek(k),
       play: () => player.play(),
       pause: () => player.pause(),
+      createQuery: () => explorer.createQuery(),
       openLink: (query) => explorer.openLink(query),
     }),
     [explorer],

@@ -1,6 +1,7 @@
 /* Makes the widget of a saved page fill the window and obey a clicker, so that it can be projected. */
 
 import { useLayoutEffect, useState } from "preact/hooks";
+import { clamp } from "../shared/values.ts";
 import { type ElementRef, useEvent } from "./hooks.ts";
 import { useServices } from "./services.ts";
 
@@ -8,13 +9,13 @@ import { useServices } from "./services.ts";
 const NATURAL_SIZE = { width: 1024, height: 600 };
 
 /** Return how much to magnify a widget, and the height that it then has. It is null on any other page. */
-export function useProjection(ref: ElementRef) {
+export function useProjection(ref: ElementRef, maxZoom = Infinity) {
   const { isProjected } = useServices();
   const [projection, setProjection] = useState<{ zoom: number; height: number } | null>(null);
   function measure() {
     if (!isProjected) return;
     const scale = Math.min(innerWidth / NATURAL_SIZE.width, innerHeight / NATURAL_SIZE.height);
-    const zoom = Math.max(scale, 1);
+    const zoom = clamp(scale, 1, maxZoom);
     const top = ref.current!.parentElement!.getBoundingClientRect().top + scrollY;
     const margin = parseFloat(getComputedStyle(document.body).paddingBottom);
     setProjection({ zoom, height: Math.floor((innerHeight - top - margin) / zoom) });
@@ -22,6 +23,13 @@ export function useProjection(ref: ElementRef) {
   useLayoutEffect(measure, []);
   useEvent(window, "resize", measure);
   return projection;
+}
+
+/** Return the actions of a clicker's keys. A slider, or a panel that scrolls, keeps Down and Up. */
+export function mapClickerKeys({ target }: Event, next: () => void, previous: () => void) {
+  const isTaken = (target as Element).closest("input, .cl-narration, .cl-popup, [role=tabpanel]");
+  const arrows = isTaken ? null : { ArrowDown: next, ArrowUp: previous };
+  return { PageDown: next, PageUp: previous, ...arrows };
 }
 
 /**

@@ -1,7 +1,7 @@
 /* Fits and draws the name of each node, at the start of its lifeline. All lengths are in pixels. */
 
 import { shortenNames } from "../../shared/fitting.ts";
-import { formatId } from "../nodes.ts";
+import { formatId, nodeButton } from "../nodes.ts";
 import { attrs, svg } from "../svg.ts";
 import { NARROW_WIDTH, type Context } from "../view.ts";
 import type { Layout } from "./coordinates.ts";
@@ -31,7 +31,7 @@ export function drawName({ run, ruler }: Context, layout: Layout, node: number) 
   const y = toY(node) + 5;
   const idX = idDrop ? edge : edge + ruler.width(names[node], ...NAME_FONT) + ID.gap;
   return [
-    svg("text.node-label", attrs({ x: edge, y, "data-at": node }), names[node]),
+    svg("text.node-label", attrs({ x: edge, y }), nodeButton(node), names[node]),
     run.ids && svg("text.lane-id", attrs({ x: idX, y: y + idDrop }), formatId(run, node)),
   ];
 }

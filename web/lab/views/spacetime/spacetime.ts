@@ -8,10 +8,23 @@
 
 import { getFocus } from "../../scene/focus.ts";
 import { bisect, createSpanIndex } from "../../scene/timeline.ts";
+import type { Stop } from "../../scene/types.ts";
 import { pluralize } from "../../shared/text.ts";
 import { clamp, classes, createId } from "../../shared/values.ts";
 import { createCache } from "../cache.ts";
-import { attrs, g, move, path, setChildren, setText, svg, translate } from "../svg.ts";
+import { mix } from "../curves.ts";
+import { describeNode, updateNodeButton } from "../nodes.ts";
+import {
+  attrs,
+  g,
+  move,
+  path,
+  setChildren,
+  setText,
+  svg,
+  translate,
+  updateAttribute,
+} from "../svg.ts";
 import { isSpacedByLabels, type Context, type Frame, type View } from "../view.ts";
 import { drawKey } from "./ballots.ts";
 import { BLEED, type Layout, type Viewport } from "./coordinates.ts";
@@ -30,11 +43,14 @@ import { drawBadge } from "./violation.ts";
 const MARGIN = 2; // above the diagram
 const LOOKAHEAD = 140; // from the cursor to the end of a window that hides the future
 const OVERHANG = 10; // of the window, past the end of the lifelines
+const FADE = 16; // at each side of the window
+const OVERLAP = 180; // of one position of the window and the next
 const DESCRIPTION = "Space-time diagram: one line per node, with time running left to right";
 
 export class SpacetimeView implements View {
   readonly el: SVGSVGElement;
   readonly panRange: number;
+  readonly stride: number;
   readonly #context: Context;
   readonly #layout: Layout;
   readonly #lookahead: number;
@@ -44,12 +60,15 @@ export class SpacetimeView implements View {
   readonly #focus = { arrows: g(), labels: g() };
   readonly #fields = g();
   readonly #axis = g();
+  readonly #names: NodeListOf<Element>;
+  readonly #downMarks = g();
   readonly #veil: SVGElement;
   readonly #cursor: SVGElement;
   readonly #edges: Record<"earlier" | "later", ReturnType<typeof drawEdge>>;
   readonly #cacheItems = createCache();
   readonly #cacheFocus = createCache();
   readonly #cacheHighlights = createCache();
+  readonly #cacheDownMarks = createCache();
   /** The items that are in the DOM. */
   #items = new Map<Item, SVGElement>();
   #ticks = new Map<number, SVGElement>();
@@ -61,6 +80,7 @@ export class SpacetimeView implements View {
     this.#context = context;
     this.#layout = layout;
     this.panRange = Math.max(Math.round(layout.length - (right - left)), 0);
+    this.stride = Math.max(right - left - OVERLAP, (right - left) / 2);
     // Leave room for the notes of the current step.
     const notes = layout.labels.filter(({ messages, step }) => step && !messages.length);
     const reach = notes.map(({ box, step }) => box.x + box.width / 2 - layout.xs[step]);
@@ -71,7 +91,7 @@ export class SpacetimeView implements View {
       !context.isDetailed && names.map((_, node) => path("guide", `M11 ${toY(node)}H${width}`)),
       path("cursor", `M0 ${toY(0) - 12}V${axis}`),
     );
-    this.#edges = { earlier: drawEdge(layout, -1), later: drawEdge(layout, 1) };
+    this.#edges = { earlier: drawEdge(context, layout, -1), later: drawEdge(context, layout, 1) };
     this.el = svg(
       "svg",
       attrs({ class: classes("cl-time", isSpacedByLabels(context) && "labeled") }),
@@ -82,19 +102,27 @@ export class SpacetimeView implements View {
       clip(layout, lifelines, timers, arrows),
       clip(layout, this.#veil, this.#cursor),
       clip(layout, marks, this.#focus.arrows, labels),
-      this.panRange > 0 && [this.#edges.earlier.el, this.#edges.later.el],
+      this.panRange > 0 && [this.#edges.earlier.el, this.#edges.later.el, this.#downMarks],
       this.#axis,
       clip(layout, this.#focus.labels),
       context.view === "ballots" && drawKey(context.run, layout),
     );
+    this.#names = this.el.querySelectorAll(".node-label");
   }
 
   follow(u: number) {
-    const { left, right, toX } = this.#layout;
+    const { left, right, xs, toX } = this.#layout;
     const { isSparse, isDetailed } = this.#context;
     const half = (right - left) / 2;
     const ahead = isSparse || isDetailed ? half : Math.min(this.#lookahead, half);
-    return clamp(toX(u) + ahead - 2 * half, 0, this.panRange);
+    // A stop may be far past its step, as at the end of a run, and the step must stay in view.
+    const { stops } = this.#context.timing;
+    const getEnd = ({ k, u }: Stop) => Math.min(toX(u) + ahead, xs[k] + half);
+    const from = stops.findLast((stop) => stop.u <= u) ?? stops[0];
+    const to = stops.find((stop) => stop.u > u) ?? from;
+    const fraction = (toX(u) - toX(from.u)) / (toX(to.u) - toX(from.u) || Infinity);
+    const end = isDetailed ? toX(u) + ahead : mix(getEnd(from), getEnd(to), fraction);
+    return clamp(end - 2 * half, 0, this.panRange);
   }
 
   draw(frame: Frame) {
@@ -119,6 +147,7 @@ export class SpacetimeView implements View {
         arrow.classList.toggle("hovered", Number(arrow.dataset.m) === hovered?.msg);
       }
     });
+    this.#names.forEach((name, node) => updateNodeButton(name, node, frame));
     if (!this.panRange) return;
     for (const [{ label }, el] of this.#items)
       if (label)
@@ -126,12 +155,27 @@ export class SpacetimeView implements View {
           "cut",
           !isWithin(label.box, start - BLEED, start + right - left + OVERHANG),
         );
-    const later = k > last ? `${pluralize(k - last, "later event")} →` : "";
-    this.#edges.earlier.show(
-      start > 0,
-      `← ${first ? pluralize(first, "earlier event") : "the start"}`,
-    );
-    this.#edges.later.show(start < this.panRange, later);
+    const known = this.#context.isDetailed ? run.stepCount : k; // Explore shows the future.
+    const earlier = first ? pluralize(first, "earlier event") : "the start";
+    const end = known === run.stepCount ? "the end" : "";
+    const later = known > last ? pluralize(known - last, "later event") : end;
+    const hasAxis = this.#axis.hasChildNodes();
+    this.#edges.earlier.show(start > 0, earlier, hasAxis);
+    this.#edges.later.show(start < this.panRange, later, hasAxis);
+    this.el.classList.toggle("at-start", start === 0);
+    const faded = start > 0 ? bisect(xs, start - BLEED + FADE) : 0;
+    const steps = [faded, last].map((step) => Math.min(step, k));
+    this.#cacheDownMarks(steps, () => this.#markDown(steps));
+  }
+
+  /** Mark the nodes that are down at both sides of the window, where it has left their crash behind. */
+  #markDown(steps: number[]) {
+    const { states, names } = this.#context.run;
+    const { edge, toY } = this.#layout;
+    const marks = [...names.keys()]
+      .filter((node) => steps.every((k) => states[k][node].state === "crashed"))
+      .map((node) => svg("text.down", attrs({ x: edge, y: toY(node) - 10 }), "down"));
+    setChildren(this.#downMarks, marks);
   }
 
   /** Keep only the items in the DOM that are in the window, which has the steps from `first` to `last`. */
@@ -165,9 +209,11 @@ export class SpacetimeView implements View {
     const viewport: Viewport = { ...context, layout, k, focus, left: start + 2 - BLEED, right };
 
     const hasAxis = (showsTimes && run.seed !== null) || !isSpacedByLabels(context);
-    this.el.classList.toggle("timed", hasAxis);
     if (hasAxis !== this.#axis.hasChildNodes())
       setChildren(this.#axis, hasAxis ? drawAxis(layout) : []);
+    this.#names.forEach((name, node) =>
+      name.setAttribute("aria-label", describeNode(run.names[node], run.states[k][node], [])),
+    );
     this.#ticks = hasAxis ? drawTicks(viewport, this.#ticks) : new Map();
     const labels = [...this.#ticks.values()];
     if (view === "ballots") {
@@ -210,25 +256,33 @@ function clip({ left, right, height }: Layout, ...layers: Element[]) {
   );
 }
 
-/** Draw a side of a sliding window, which fades out and says how many events lie beyond it. */
-function drawEdge({ left, right, axis }: Layout, side: -1 | 1) {
+/** Draw a side of a sliding window, which fades out, and has a button that says what lies beyond it. */
+function drawEdge({ ruler }: Context, { left, right, axis }: Layout, side: -1 | 1) {
   const id = createId();
   const x = side < 0 ? left - BLEED : right + OVERHANG;
   const stop = (offset: number) => svg("stop", attrs({ offset, "stop-opacity": 1 - offset }));
   const transform = `${translate(x, MARGIN)}scale(${-side} 1)`;
-  const count = svg(
-    "text.beyond",
-    attrs({ x, y: axis + 17, "text-anchor": side < 0 ? "start" : "end" }),
-  );
+  const frame = svg("rect", attrs({ height: 22, rx: 11 }));
+  const label = svg("text", attrs({ x: 8, y: 15 }));
+  const button = svg("g.beyond", attrs({ role: "button", tabindex: 0, "data-pan": side }));
+  button.append(frame, label);
   const el = svg(
     "g.window-edge",
     svg("linearGradient", attrs({ id }), stop(0), stop(1)),
-    svg("rect", attrs({ fill: `url(#${id})`, width: 16, height: axis - MARGIN, transform })),
-    count,
+    svg("rect", attrs({ fill: `url(#${id})`, width: FADE, height: axis - MARGIN, transform })),
   );
-  function show(isShown: boolean, text: string) {
-    el.classList.toggle("closed", !isShown);
-    setText(count, text);
+  /** The axis needs the bottom line, so the button is then only an arrow, above it. */
+  function show(isOpen: boolean, name: string, hasAxis: boolean) {
+    el.classList.toggle("closed", !isOpen);
+    if (!isOpen || !name) return button.remove();
+    const words = hasAxis ? "" : name;
+    const text = (side < 0 ? `← ${words}` : `${words} →`).trim();
+    const width = ruler.width(text, 12) + 16;
+    setText(label, text);
+    updateAttribute(frame, "width", width);
+    updateAttribute(button, "aria-label", name);
+    move(button, side < 0 ? x + BLEED : x - width, hasAxis ? axis - 25 : axis + 2);
+    if (!button.parentNode) el.append(button);
   }
   return { el, show };
 }
