@@ -67,7 +67,7 @@ class Exercise(ExerciseEditor):
             exercise = _find_exercise(exercise)
         else:
             _register_exercise(exercise)
-        super().__init__(exercise, _list_earlier_steps(exercise))
+        super().__init__(exercise, exercise.list_earlier_steps())
 
 
 class Predict(PredictionWidget):
@@ -121,14 +121,3 @@ def _register_exercise(exercise: ExerciseDefinition) -> None:
     if exercise.follows and exercise.follows not in CATALOG:
         raise ValueError(f"follows must name an exercise, got {exercise.follows!r}; show that exercise first")
     CATALOG[exercise.name] = exercise
-
-
-def _list_earlier_steps(exercise: ExerciseDefinition) -> list[ExerciseDefinition]:
-    """Return the exercises that lead to this one, latest first."""
-    steps = []
-    seen = {exercise.name}  # Custom exercises may follow each other in a circle.
-    while exercise.follows and exercise.follows not in seen:
-        exercise = CATALOG[exercise.follows]
-        steps.append(exercise)
-        seen.add(exercise.name)
-    return steps

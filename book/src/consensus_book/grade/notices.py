@@ -1,6 +1,6 @@
 """What the command prints once the grades are saved."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Sequence, Set
 from pathlib import PurePosixPath
 
 from consensus_book.grade.finding.class_list import ClassList
@@ -27,6 +27,20 @@ def print_gradebook(gradebook: Gradebook, students: Collection[str]) -> None:
     headings = [STUDENT, *gradebook.columns, PASSED]
     rows = [[to_cell(gradebook.rows[student][heading]) for heading in headings] for student in sorted(students)]
     print(align([headings, *rows]), end="\n\n")
+
+
+def print_folders(gradebook: Gradebook, listed: Set[str]) -> None:
+    """Name the exercises that have joined, with any students who weren't `listed`, and the folders that haven't."""
+    layout = gradebook.layout
+    joined = []
+    for exercise in layout.joined:
+        new = ", ".join(map(repr, sorted(gradebook.columns[exercise].keys() - listed)))
+        joined.append(
+            f"{exercise}, from {layout.folders[exercise]}" + (f", with the new students {new}" if new else "")
+        )
+    _print_list("These exercises have joined the gradebook, and now count:", list(map(to_cell, joined)))
+    strays = [to_cell(f"{folder}: {obstacle}") for folder, obstacle in layout.strays.items()]
+    _print_list("These folders aren't counted. To count, one must have the name of the exercise in its rows:", strays)
 
 
 def print_edits(gradebook: Gradebook) -> None:

@@ -6,6 +6,7 @@ package has none of the book's content: the chapters and challenges define their
 - `outcome`: what a requirement is, and what checking one returns.
 - `grader`: checks a list of requirements, and picks the outcome to show.
 - `exercise`: `Exercise`, and `Case`, a requirement that searches every schedule with `search`.
+- `given`: refuses an answer that changes the code that its exercise gave it.
 - `adversary`: `Schedules`, a requirement that plays selected schedules in systems too large to search. `calls` writes
   them down.
 - `listing`: a chapter's code that readers can edit, and `edit_comparison`, which says what an edit changed.

@@ -9,14 +9,18 @@ import sys
 from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from math import inf
 from pathlib import Path
 from types import EllipsisType
 from typing import Any
 
+from consensus_book.grading.given.definitions import Definitions
+from consensus_book.grading.given.starter import read_definitions, require_unchanged
 from consensus_book.grading.grader import Grader
 from consensus_book.grading.outcome import Check, Outcome, Requirement
 from consensus_book.grading.search import CaseSearch, describe_timeouts, sort_counterexamples
+from consensus_book.grading.submission import find_bound_names
 from consensus_lab import (
     Agreement,
     Assertion,
@@ -49,6 +53,8 @@ LATE_SCHEDULES = 100  # tried with unlimited timeouts, if a case chooses no limi
 RETRIES = 25  # how often a timer fires while nothing arrives; code that gives up later than this isn't caught
 MAX_OPTIONS = 50_000  # in a run; `choose` lists them, so a range that doubles at each retry would fill the memory
 NUMBER_WORDS = ("no", "one", "two", "three", "four", "five", "six")
+
+_exercises: dict[str, Exercise] = {}  # the latest of each name, which is the one that another `follows`
 
 
 def can_decide(*values: Hashable) -> tuple[Sometimes, ...]:
@@ -98,7 +104,8 @@ class Case:
         Conditions that must be reachable. Each name should complete "there is no schedule in which ...". The
         default is that red and blue can each be decided, whatever `proposals` is.
     classes : tuple of str
-        The class name of each node, if the nodes don't all run the submitted protocol.
+        The class name of each node, if the nodes don't all run the submitted protocol. An exercise refuses an answer
+        that changes one of the others, or what it uses; see `editable` in `Exercise`.
     opening : callable, optional
         Returns the run of a system that every schedule starts with.
     description : str, optional
@@ -303,11 +310,15 @@ class Exercise:
         offers to run the server in the playground.
     reference : (str, str), optional
         A page that the full window links to: its title, and the path of its .md or .ipynb file from the notebook.
+    editable : tuple of str, optional
+        The names of other classes or constants in the starter that an answer may change. Apart from those, each class
+        that a case names is *given*, with all that it uses, and an answer must leave it as the starter has it. The
+        class to complete is never given, and nor is what a student wrote for an exercise that this one `follows`.
 
     Raises
     ------
     ValueError
-        If there are no cases.
+        If there are no cases, or the starter doesn't define something that is `editable`.
     """
 
     name: str
@@ -323,6 +334,7 @@ class Exercise:
     evidence: str = ""
     how_to_run: str = ""
     reference: tuple[str, str] | None = None
+    editable: tuple[str, ...] = ()
 
     def __post_init__(self) -> None:
         if not self.cases:
@@ -333,6 +345,61 @@ class Exercise:
         # The dataclass is frozen, so plain assignment is refused.
         object.__setattr__(self, "starter", _read_if_path(self.starter))
         object.__setattr__(self, "solution", _read_if_path(self.solution))
+        if self.editable and not find_bound_names(str(self.starter)).issuperset(self.editable):
+            requirement = "editable must be a tuple of names that the starter defines"
+            raise ValueError(f'{requirement}, got {self.editable!r}; write it as in editable=("Client",)')
+        _exercises[self.name] = self
+
+    @property
+    def named_classes(self) -> list[str]:
+        """The names in the `classes` of the cases.
+
+        :meta private:
+        """
+        return list(dict.fromkeys(name for case in self.cases for name in getattr(case, "classes", ())))
+
+    @cached_property
+    def given(self) -> Definitions:
+        """The starter's definitions that an answer must not change.
+
+        :meta private:
+        """
+        open_names = {self.class_name, *self.editable}
+        if not self.starter or open_names.issuperset(self.named_classes):
+            return Definitions({}, ())
+        written: set[str] = set()
+        for step in reversed(self.list_earlier_steps()):
+            # A student wrote its open classes, and may have changed whatever they use that wasn't given.
+            written |= {step.class_name, *step.editable}
+            given = step._read_given(written).names
+            written |= read_definitions(str(step.starter), written, given, is_required=False).names
+        return self._read_given(open_names | written)
+
+    def _read_given(self, open_names: set[str]) -> Definitions:
+        names = [name for name in self.named_classes if name not in open_names]
+        return read_definitions(str(self.starter), names, open_names)
+
+    def list_earlier_steps(self) -> list[Exercise]:
+        """List the exercises that lead to this one.
+
+        Returns
+        -------
+        list of Exercise
+            The one that this `follows`, the one that that follows, and so on.
+
+        Raises
+        ------
+        ValueError
+            If one of them hasn't been created.
+        """
+        steps = {self.name: self}  # Exercises may follow each other in a circle.
+        name = self.follows
+        while name and name not in steps:
+            if name not in _exercises:
+                raise ValueError(f"follows must name an exercise, got {name!r}; import the file that defines it")
+            steps[name] = _exercises[name]
+            name = steps[name].follows
+        return list(steps.values())[1:]
 
     def _add_hint(self, outcome: Outcome, _outcomes: Sequence[Outcome]) -> Outcome:
         """Add a hint to a failure. This is the `annotate` function of the exercise's `Grader`."""
@@ -369,7 +436,13 @@ class Exercise:
         -------
         Grader
             Call its `grade` method to start grading.
+
+        Raises
+        ------
+        ProtocolError
+            If the submission has changed given code.
         """
+        require_unchanged(self.given, namespace or {}, self.class_name)
         namespace = {**(namespace or {}), self.class_name: protocol}
         return Grader(self.cases, protocol, namespace, self._add_hint, self.evidence, waits_for_pass=True)
 
@@ -393,7 +466,7 @@ class Exercise:
         Raises
         ------
         ProtocolError
-            If `protocol` is not a subclass of `Node`.
+            If `protocol` is not a subclass of `Node`, or the submission has changed given code.
         """
         if not is_protocol(protocol):
             raise ProtocolError(

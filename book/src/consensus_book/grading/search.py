@@ -10,6 +10,7 @@ that can only go on with more timeouts than the case allows.
 A `Report` or a `Result` is true only if its status is "holds", so ``not report`` means violated or inconclusive.
 """
 
+import re
 from collections.abc import Sequence
 from math import inf
 from typing import Any, Protocol
@@ -39,7 +40,7 @@ from consensus_lab.checker.exhaustive.model_checker import ModelChecker
 from consensus_lab.checker.fuzzing.fuzz import search_randomly
 from consensus_lab.checker.results import Status
 from consensus_lab.checker.search.deadline import Deadline
-from consensus_lab.model.properties.temporal import LeadsTo
+from consensus_lab.model.properties.temporal import Always, EveryStep, LeadsTo
 from consensus_lab.model.values.text import capitalize, format_count, quote_property
 
 MAX_STATES = 200_000  # for searches without a time limit
@@ -206,7 +207,7 @@ class CaseSearch:
         return Outcome(
             kind="violated",
             headline=_describe_violation(name),
-            why=f"{capitalize(report[name].reason)}.{self.describe_discovery(shortest)}",
+            why=to_sentence(report[name].reason, name, self.case.properties) + self.describe_discovery(shortest),
             results=report,
             properties=self.case.properties,
             runs=select_runs(report),
@@ -286,6 +287,13 @@ class CaseSearch:
 
 def _describe_violation(name: str) -> str:
     return f"{name if name in BOOK_PROPERTIES else quote_property(name)} is violated"
+
+
+def to_sentence(reason: str, name: str, properties: Sequence[Property]) -> str:
+    """Return the reason why the named property is violated as a sentence. Code at its start keeps its case."""
+    quotes_condition = any(type(prop) in (Always, EveryStep) for prop in properties if prop.name == name)
+    starts_with_word = re.match(r"[a-z'-]+[ ,:]", reason)
+    return f"{capitalize(reason) if starts_with_word and not quotes_condition else reason}."
 
 
 def describe_timeouts(limit: int | None) -> str:

@@ -51,9 +51,16 @@ class Submission(NamedTuple):
 
 
 def find_submissions(
-    source: Source, graded: Collection[Path], known: ClassList, excluded: Collection[Path], cleanup: ExitStack
+    source: Source,
+    graded: Collection[Path],
+    known: ClassList,
+    excluded: Collection[Path],
+    handouts: Collection[Path],
+    cleanup: ExitStack,
 ) -> list[Submission]:
     """List a source. If it is a student's in the nearest folder that was `graded` before, it is a part of that.
+
+    `handouts` are the teacher's own folders. A single file in one of those doesn't own the modules beside it.
 
     Raises
     ------
@@ -74,7 +81,7 @@ def find_submissions(
         part = _list_part(source, Source(folder, ""), list_files(folder, excluded, cleanup), known)
 
     if lone_file:
-        submissions = part or _list_lone_file(source, lone_file, entries, known)
+        submissions = part or _list_lone_file(source, lone_file, entries, known, handouts)
         if submissions[0].student in known.students or (source.student and known.is_open):
             return submissions
         return [each._replace(student="") for each in submissions]
@@ -108,13 +115,16 @@ def _locate(submission: Submission) -> str:
     return f"{source}, as {to_cell(submission.name.parts[0])}"
 
 
-def _list_lone_file(source: Source, path: Path, entries: list[Entry], known: ClassList) -> list[Submission]:
+def _list_lone_file(
+    source: Source, path: Path, entries: list[Entry], known: ClassList, handouts: Collection[Path]
+) -> list[Submission]:
     """Give a file to the known student whose name it or its folder has, unless those are two students."""
     named = known.find_students([path.name, path.parent.name])
     student = source.student or (named.pop() if len(named) == 1 else "")
     if source.path == path:
         [file] = entries
-        return [Submission(student, source, file.name, file, [file, *_list_modules_beside(path)])]
+        modules = [] if path.parent in handouts else _list_modules_beside(path)
+        return [Submission(student, source, file.name, file, [file, *modules])]
     if source.student:
         return _give_to(student, source, entries)
     return [each._replace(student=student) for each in _split_class(source, entries, known)]

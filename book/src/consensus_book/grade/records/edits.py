@@ -5,13 +5,13 @@ columns. An edit is kept, or else it stops the command, or else the command name
 release has no copy.
 """
 
-import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Sequence
 
 from consensus_book.grade.finding.students import to_name
 from consensus_book.grade.records.layout import STUDENT, Layout
 from consensus_book.grade.records.old_formats import DISAGREE
+from consensus_book.grade.records.spreadsheets import is_rounded, is_same_date, is_same_number
 from consensus_book.grade.records.standings import EARLIER, MISSING, PASSED
 from consensus_book.grade.records.tables import Row, Table, read_table
 from consensus_book.grade.results import VERDICTS, UsageError
@@ -19,12 +19,17 @@ from consensus_book.grade.results import VERDICTS, UsageError
 KEY = "gradebook_row"  # as in an exercise's table
 OVERRIDE = "{} override"  # the copy's heading, by exercise
 OWN_WORDS = frozenset({*VERDICTS.values(), DISAGREE, EARLIER, MISSING})
-NUMBER = re.compile(r"\d+(\.\d+)?(e\+?\d+)?", re.IGNORECASE)
 
 
 def is_override(cell: str) -> bool:
     """Return whether an exercise's cell has text that the grader never writes."""
     return not _read_words(cell) <= OWN_WORDS
+
+
+def is_pass(cell: str) -> bool:
+    """Return whether an exercise's cell counts toward the total, be it a verdict or an override."""
+    text = " ".join(cell.lower().split())
+    return text.startswith(PASSED) and not text.startswith(EARLIER)
 
 
 class Edits:
@@ -39,9 +44,13 @@ class Edits:
     def __init__(self, layout: Layout) -> None:
         self._layout = layout
         self._copy = read_table(layout.copy, [STUDENT, KEY])
-        self._last = {to_name(row[KEY]): row for row in self._copy.rows}
+        self._last = {to_name(row[KEY]) or to_name(row[STUDENT]): row for row in self._copy.rows}
         self._conflicts: list[str] = []
         self.notes: list[str] = []
+
+    def has_row(self, student: str) -> bool:
+        """Return whether the command wrote a student's total last time."""
+        return student in self._last
 
     def require_columns(self, headings: Collection[str | int], exercises: Iterable[str]) -> None:
         """Raise UsageError if the column of one of the graded `exercises` has been deleted or renamed."""
@@ -57,7 +66,8 @@ class Edits:
     def require_names(self, rows: Sequence[Row], students: Collection[str]) -> None:
         """Raise UsageError if a row that has a key may now be meant for somebody else."""
         keyed = [(to_name(row[KEY]), to_name(row[STUDENT])) for row in rows if row[KEY].strip()]
-        counts, earlier = Counter(key for key, _ in keyed), Counter(to_name(row[KEY]) for row in self._copy.rows)
+        counts = Counter(key for key, _ in keyed)
+        earlier = Counter(to_name(row[KEY]) for row in self._copy.rows if row[KEY])
         problems = [f"{count} rows have {key}/" for key, count in counts.items() if 0 < earlier[key] < count]
         # A spreadsheet can rewrite a key too, if it takes it for a date or reads the file in another encoding.
         gone = ", ".join(f"{key}/" for key in earlier if key not in counts)
@@ -65,10 +75,9 @@ class Edits:
             if to_name(text) not in students and to_name(text) not in earlier and (gone or not text.endswith("/")):
                 problems.append(f"no row had {text!r}" + (f", and none now has {gone}" if gone else ""))
         for key, name in keyed:
-            if name in ("", key) or _is_same_number(name, key):
+            if name in ("", key) or is_same_number(name, key):
                 continue
-            # A spreadsheet takes some names with a digit for dates, and may change a name's case.
-            may_be_automatic = name.casefold() == key.casefold() or all(re.search(r"\d", each) for each in (name, key))
+            may_be_automatic = name.casefold() == key.casefold() or is_rounded(name, key) or is_same_date(name, key)
             if name in students or name in counts or not may_be_automatic:
                 problems.append(f"the row of {key}/ is named {name!r}")
             else:
@@ -122,8 +131,4 @@ def _read_words(cell: str) -> set[str]:
 
 
 def _is_same(cell: str, other: str) -> bool:
-    return _read_words(cell) == _read_words(other) or _is_same_number(cell.strip(), other)
-
-
-def _is_same_number(text: str, other: str) -> bool:
-    return all(map(NUMBER.fullmatch, (text, other))) and float(text) == float(other)
+    return _read_words(cell) == _read_words(other) or is_same_number(cell.strip(), other)

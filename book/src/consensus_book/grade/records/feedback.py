@@ -10,6 +10,7 @@ from contextlib import suppress
 from hashlib import sha256
 from pathlib import Path, PurePosixPath
 
+from consensus_book.grade.records.edits import is_pass
 from consensus_book.grade.records.gradebook import Gradebook
 from consensus_book.grade.records.grades import Grade
 from consensus_book.grade.records.pages import is_page, save_page, to_file_name
@@ -45,13 +46,14 @@ class Feedback:
     def update(self, gradebook: Gradebook) -> None:
         """Write each student's index, and remove what was written for rows that are gone or no longer count."""
         exercises = set(map(to_file_name, gradebook.columns))
-        for student in sorted(gradebook.students):
+        students = gradebook.students.union(filter(gradebook.find_overrides, gradebook.rows))
+        for student in sorted(students):
             pages = self._write_index(student, gradebook)
             _remove_pages(self._locate_folder(student), exercises, kept=pages)
         for index in sorted(self._root.glob(f"*/{INDEX_FILE}")):
             student = _read_student(index)
             # A teacher's copy of a student's folder has another name.
-            if student and student not in gradebook.students and self._locate_folder(student) == index.parent:
+            if student and student not in students and self._locate_folder(student) == index.parent:
                 _remove_pages(index.parent, exercises, kept=())
                 _remove(index)
                 with suppress(OSError):  # The teacher has added a file.
@@ -62,9 +64,16 @@ class Feedback:
         folder = self._locate_folder(student)
         lines = [student]
         pages = set()
+        overrides = gradebook.find_overrides(student)
         for exercise, column in gradebook.columns.items():
-            if standing := column.get(student):
-                lines += ["", f"{exercise}: {standing.text}", *(_describe(each, folder) for each in standing.attempts)]
+            standing = column.get(student)
+            if exercise in overrides:  # Its text may be private.
+                effect = "counts" if is_pass(overrides[exercise]) else "doesn't count"
+                lines += ["", f"{exercise}: overridden by your teacher, and {effect} as a pass"]
+            elif standing:
+                lines += ["", f"{exercise}: {standing.text}"]
+            if standing:
+                lines += [_describe(each, folder) for each in standing.attempts]
                 lines += [f"{_describe(each, folder)} (earlier version)" for each in standing.outdated]
                 for each in standing.attempts + standing.outdated:
                     pages.add(PurePosixPath(each.page).name or self.locate_page(each).name)

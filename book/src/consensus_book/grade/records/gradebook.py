@@ -3,16 +3,18 @@
 The exercises' own tables are the record, and these cells are computed from them each time. The exercises in earlier
 commands keep their columns, and so does whatever the teacher has added. An *override*, such as "excused", stays in
 place of its verdict; see `edits`. A spreadsheet may rewrite a name such as 007 or 21E104, so each row also has a *key*:
-the name and a slash.
+the name and a slash. A row without one is the teacher's, until a student of that name has work. Only its total is
+computed, and only once it has an override that counts.
 """
 
 from collections import defaultdict
 from collections.abc import Collection, Set
 
 from consensus_book.grade.finding.students import to_name
-from consensus_book.grade.records.edits import KEY, NUMBER, OVERRIDE, Edits, is_override
+from consensus_book.grade.records.edits import KEY, OVERRIDE, Edits, is_override, is_pass
 from consensus_book.grade.records.grades import GradeTable
 from consensus_book.grade.records.layout import STUDENT, Layout
+from consensus_book.grade.records.spreadsheets import NUMBER
 from consensus_book.grade.records.standings import PASSED, Standing, list_standings
 from consensus_book.grade.records.tables import Row, Table, read_table
 from consensus_book.grade.results import VERDICTS
@@ -62,7 +64,7 @@ class Gradebook:
         rows = []
         for row, is_marked in zip(table.rows, marked):
             student = to_name(row[KEY])
-            updated = self._update(row, student, edits) if student else row
+            updated = self._update(row, student, edits) if student else self._update_added(row, edits)
             if is_marked or student in unlisted or not (student or row[STUDENT] in self._old_names):
                 rows.append(updated)
             unlisted.discard(student)
@@ -70,9 +72,16 @@ class Gradebook:
         blank: Row = dict.fromkeys(self._own_columns, "")
         table.rows = rows + [self._update(blank | {KEY: f"{each}/"}, each, edits) for each in sorted(unlisted)]
         table.save()
-        keyed = [(to_name(row[KEY]), row) for row in table.rows if row[KEY].strip()]
-        edits.save_copy([self._copy_row(row, student) for student, row in keyed])
-        self.rows, self.notes = dict(keyed), edits.notes
+        named = [(to_name(row[KEY]) or self._find_added_student(row, edits), row) for row in table.rows]
+        edits.save_copy([self._copy_row(row, student) for student, row in named if student])
+        self.rows, self.notes = {student: row for student, row in named if student}, edits.notes
+
+    def find_overrides(self, student: str) -> Row:
+        """Return a student's overrides by exercise, as `save` has left them."""
+        return self._read_overrides(self.rows[student])
+
+    def _read_overrides(self, row: Row) -> Row:
+        return {name: row[name] for name in self.columns if is_override(row[name])}
 
     def _read(self, edits: Edits) -> Table:
         table = read_table(self.layout.gradebook, [STUDENT], self._own_columns)
@@ -85,22 +94,37 @@ class Gradebook:
         return table
 
     def _is_marked(self, row: Row) -> bool:
-        has_override = any(is_override(row[name]) for name in self.columns)
-        return has_override or any(row[key] for key in row.keys() - self._own_columns)
+        return bool(self._read_overrides(row)) or any(row[key] for key in row.keys() - self._own_columns)
 
     def _update(self, row: Row, student: str, edits: Edits) -> Row:
         """Return a row with the verdicts that are due, apart from its overrides."""
         due = self._describe(student)
-        overrides: Row = {name: row[name] for name in self.columns if is_override(row[name])}
-        passes = [name for name, text in overrides.items() if text.strip().lower().startswith(PASSED)]
-        passes += [name for name in self.columns if name not in overrides and due[name] == PASSED]
-        due[PASSED] = str(len(passes))
+        overrides = self._read_overrides(row)
+        due[PASSED] = str(sum(is_pass(overrides.get(name, due[name])) for name in self.columns))
         for heading in *self.columns, PASSED:
             edits.compare(student, heading, row[heading], due[heading])
         return row | due | overrides
 
+    def _find_added_student(self, row: Row, edits: Edits) -> str:
+        """Return the name in a row that has no key, if the row has had an override that counts, and has no formula."""
+        name = to_name(row[STUDENT])
+        has_formula = any(row[heading].startswith("=") for heading in (*self.columns, PASSED))
+        has_pass = any(map(is_pass, self._read_overrides(row).values()))
+        return name if (has_pass or edits.has_row(name)) and not has_formula else ""
+
+    def _update_added(self, row: Row, edits: Edits) -> Row:
+        """Return a row that has no key, with its total if it is a student's."""
+        if student := self._find_added_student(row, edits):
+            updated = self._update(row, student, edits)
+            return {key: updated[key] if cell else "" for key, cell in row.items()} | {PASSED: updated[PASSED]}
+        for name in self.columns:
+            if row[STUDENT].strip() and is_pass(row[name]) and not is_override(row[name]):
+                fix = 'add a word to it, as in "passed on paper"'
+                edits.notes.append(f"{to_name(row[STUDENT])}, {name}: {row[name]!r} doesn't count; {fix}")
+        return row
+
     def _copy_row(self, row: Row, student: str) -> Row:
-        overrides: Row = {OVERRIDE.format(name): row[name] for name in self.columns if is_override(row[name])}
+        overrides: Row = {OVERRIDE.format(name): text for name, text in self._read_overrides(row).items()}
         return row | self._describe(student) | {PASSED: row[PASSED]} | overrides
 
     def _add_keys(self, rows: Collection[Row], names: Collection[str]) -> None:

@@ -25,6 +25,8 @@ class Layout(NamedTuple):
     gradebook: Path
     feedback: Path  # has a folder for each student
     folders: dict[str, Path]  # of the table of each exercise in the gradebook, by its name
+    joined: list[str]  # those exercises that the gradebook doesn't have yet, although they have a table
+    strays: dict[Path, str]  # the other folders that have a table, and why each isn't counted
 
     @property
     def copy(self) -> Path:
@@ -46,7 +48,8 @@ def claim_layout(output: Path | None, exercises: Sequence[str], cleanup: ExitSta
     if output and [root.resolve().name] == list(exercises) and (root.resolve().parent / GRADEBOOK_FILE).exists():
         root = root.resolve().parent
     _claim(root, cleanup)
-    folders = _find_tables(root)
+    layout = _find_tables(root)
+    folders = layout.folders
     is_alone = root == output and len(exercises) == 1 and all(folder == root for folder in folders.values())
     rows = read_table(root / GRADEBOOK_FILE, [STUDENT], exercises).rows
     for name in exercises:
@@ -56,8 +59,8 @@ def claim_layout(output: Path | None, exercises: Sequence[str], cleanup: ExitSta
                 f"{name} needs a column of its own, but {root / GRADEBOOK_FILE} has one with that heading, whose cells "
                 f"would be lost; rename that column, for example to '{name} mark', and grade again"
             )
-        folders.setdefault(name, root if is_alone else root / name)
-    return Layout(root / GRADEBOOK_FILE, root / FEEDBACK_FOLDER, folders)
+        layout.strays.pop(folders.setdefault(name, root if is_alone else root / name), None)
+    return layout
 
 
 def claim_tables(layout: Layout, exercises: Sequence[str], cleanup: ExitStack) -> dict[str, GradeTable]:
@@ -82,12 +85,31 @@ def _claim(folder: Path, cleanup: ExitStack) -> None:
         raise UsageError(f"the results need a folder, but {problem}; use --output") from None
 
 
-def _find_tables(root: Path) -> dict[str, Path]:
-    """Return the folder of each exercise that a gradebook has, or had when the command last wrote it."""
-    folders = {path.parent.name: path.parent for path in root.glob(f"*/{GRADES_FILE}")}
+def _find_tables(root: Path) -> Layout:
+    """Return the layout with each exercise that has been graded into a folder, in the order of the gradebook."""
+    folders = {path.parent.name: path.parent for path in sorted(root.glob(f"*/{GRADES_FILE}"))}
     folders |= {grade.graded_for: root for grade in GradeTable(root).grades if grade.graded_for}
     names = {name.lower(): name for name in folders}  # A teacher may have retyped a heading.
-    tables = [read_table(root / name, [STUDENT]) for name in (GRADEBOOK_FILE, COPY_FILE)]
-    headings = [heading for table in tables for heading in table.headings.values()]
-    listed = [each if each in folders else names.get(each.strip().lower()) for each in headings]
-    return {name: folders[name] for name in listed if name}
+
+    def read_exercises(file: str) -> list[str]:
+        headings = read_table(root / file, [STUDENT]).headings.values()
+        return list(filter(None, (each if each in folders else names.get(each.strip().lower()) for each in headings)))
+
+    listed = read_exercises(GRADEBOOK_FILE)
+    known = read_exercises(COPY_FILE) if (root / COPY_FILE).exists() else listed
+    obstacles = {name: _find_obstacle(name, folder) for name, folder in folders.items() if name not in known}
+    counted = {name: folders[name] for name in (*listed, *known, *folders) if not obstacles.get(name)}
+    joined = [name for name in counted if name not in known]
+    strays = {folders[name]: obstacle for name, obstacle in obstacles.items() if obstacle}
+    return Layout(root / GRADEBOOK_FILE, root / FEEDBACK_FOLDER, counted, joined, strays)
+
+
+def _find_obstacle(exercise: str, folder: Path) -> str:
+    """Say why the table in a folder can't join the gradebook as that of an exercise, or return "" if it can."""
+    try:
+        exercises = {grade.graded_for for grade in GradeTable(folder).grades} - {""}
+    except UsageError as error:
+        return str(error)
+    if exercise in exercises:
+        return ""
+    return f"its rows were graded for {', '.join(sorted(exercises))}" if exercises else "no row names an exercise"

@@ -35,8 +35,8 @@ def _outline(node: object) -> str:
     return f"{type(node).__name__}({','.join(fields)})"
 
 
-def read_later_imports(files: Sequence[Path], trees: Sequence[ast.Module], folder: Path) -> list[ast.Module]:
-    """Return the other modules in a folder that some files import only when they are used, or inside a function."""
+def read_imports(files: Sequence[Path], trees: Sequence[ast.Module], folder: Path) -> dict[Path, ast.Module]:
+    """Return the other modules in a folder that some files import, even if lazily or inside a function."""
     modules = list(zip(files, trees))
     seen = set(files)
     for file, tree in modules:  # The list grows as modules are found.
@@ -45,7 +45,7 @@ def read_later_imports(files: Sequence[Path], trees: Sequence[ast.Module], folde
                 seen.add(path)
                 with suppress(OSError, SyntaxError):  # It isn't a neighbor, or it can't be imported.
                     modules.append((path, parse_quietly(path.read_bytes())))
-    return [tree for _, tree in modules[len(files) :]]
+    return dict(modules[len(files) :])
 
 
 def _iter_imported_files(file: Path, tree: ast.Module, folder: Path) -> Iterator[Path]:

@@ -19,11 +19,11 @@ from typing import Any
 
 from consensus_book.catalog import CATALOG
 from consensus_book.grade.results import NoResult, Result, add_note
-from consensus_book.grade.running.imports import list_modules, prefer_own_files
+from consensus_book.grade.running.imports import HandoutFinder, list_modules, prefer_own_files
 from consensus_book.grade.running.installers import disable_installers
 from consensus_book.grade.running.jobs import JOB_FILE, PROGRESS_FILE, PULSE_FILE, WORK_FOLDER, Job, create_progress
 from consensus_book.grade.running.limits import limit_process
-from consensus_book.grade.running.references import load_assignment
+from consensus_book.grade.running.references import list_shared_files, load_assignment
 from consensus_book.grading.editor.check_result import encode_error, encode_outcome
 from consensus_book.grading.editor.checking import check_code, read_check_request
 from consensus_book.grading.editor.targets import ExerciseTarget
@@ -97,6 +97,9 @@ class Worker:
             self._file = self._file.replace(self._file.with_stem(f"{self._file.stem} (handed in)"))
         self._own_folders = list(dict.fromkeys([self._file.parent, self._work]))
         prefer_own_files(self._own_folders, assignment.folder)
+        if assignment.folder:
+            shared = list_shared_files(assignment, assignment.folder)
+            HandoutFinder(assignment.folder, shared, str(self._exercise.starter)).install()
         os.chdir(self._file.parent)
 
     def run(self) -> None:

@@ -1,8 +1,10 @@
-"""Decide what a student's ``import`` finds: the standard library, their own files, and then the teacher's."""
+"""Decide what a student's ``import`` finds: the standard library, their own files, and then the teacher's handouts."""
 
 import sys
 import sysconfig
+from collections.abc import Collection, Sequence
 from importlib import invalidate_caches
+from importlib.machinery import PathFinder
 from pathlib import Path
 
 PACKAGES = ("__main__", "consensus_book", "consensus_lab")  # A teacher's file may lie beside these, in a clone.
@@ -13,12 +15,44 @@ def list_modules(folder: Path) -> dict[str, Path]:
     files = {}
     for name, module in list(sys.modules.items()):
         file = getattr(module, "__dict__", {}).get("__file__")
-        top, _, _ = name.partition(".")
-        if not isinstance(file, str) or folder.name not in file or top in PACKAGES:  # Parsing every path is slow.
-            continue
-        if Path(file) == folder / f"{top}.py" or Path(file).is_relative_to(folder / top):
+        if isinstance(file, str) and _is_from(folder, name, file):
             files[name] = Path(file)
     return files
+
+
+def _is_from(folder: Path, module: str, file: str) -> bool:
+    """Return whether it is through a folder on `sys.path` that a module's file is found."""
+    top, _, _ = module.partition(".")
+    if folder.name not in file or top in PACKAGES:  # Parsing every path is slow.
+        return False
+    return Path(file) == folder / f"{top}.py" or Path(file).is_relative_to(folder / top)
+
+
+class HandoutFinder:
+    """An import hook that refuses each module in the teacher's `folder` but the `shared` ones and the `starter`."""
+
+    def __init__(self, folder: Path, shared: Collection[Path], starter: str) -> None:
+        self._folder = folder
+        self._shared = shared
+        self._starter = starter
+
+    def install(self) -> None:
+        """Take effect, for the rest of this process."""
+        sys.meta_path.insert(sys.meta_path.index(PathFinder), self)
+
+    def find_spec(self, name: str, path: Sequence[str] | None = None, _target: object = None, /) -> None:
+        """Raise ModuleNotFoundError if the teacher keeps a module private. Otherwise, leave it to the next finder."""
+        spec = PathFinder.find_spec(name, path)
+        file = spec.origin if spec else None
+        if file and _is_from(self._folder, name, file) and not self._is_shared(Path(file)):
+            fix = "Hand it in with the answer. A teacher's file stands in for it only if the starter imports that file"
+            raise ModuleNotFoundError(f"No module named {name!r}. {fix}", name=name)
+
+    def _is_shared(self, file: Path) -> bool:
+        # An exercise has only its starter's text. Importing the starter from a package runs that package's file too.
+        candidates = file.parent.glob("*.py") if file.name == "__init__.py" else [file]
+        texts = (each.read_text(encoding="utf-8", errors="replace") for each in candidates)
+        return file in self._shared or (bool(self._starter) and self._starter in texts)
 
 
 def prefer_own_files(folders: list[Path], handouts: Path | None) -> None:

@@ -2,15 +2,17 @@
 
 import runpy
 import sys
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from consensus_book.catalog import CATALOG
 from consensus_book.grade.records.old_formats import list_old_digests
-from consensus_book.grade.records.versions import compute_digest, read_later_imports
+from consensus_book.grade.records.versions import compute_digest, read_imports
 from consensus_book.grade.results import UsageError
 from consensus_book.grade.running.imports import list_modules
 from consensus_book.grading.exercise import Exercise
+from consensus_book.grading.submission import STARTER_FILE
 from consensus_lab.model.errors import Failure
 from consensus_lab.model.introspection.source import parse_quietly, read_global
 
@@ -22,7 +24,7 @@ class Assignment(NamedTuple):
     exercise: Exercise
     folder: Path | None  # of the teacher's file, and so of the files that were handed out
     known: dict[str, Exercise]  # every exercise that students may have had an editor for, by name
-    neighbors: tuple[Path, ...] = ()  # the source files in `folder` that running the teacher's file has imported
+    files: tuple[Path, ...] = ()  # the teacher's file, and the source files in `folder` that running it has imported
     digest: str = "built-in"  # changes with the code of a teacher's exercise
     old_digests: frozenset[str] = frozenset()  # what earlier releases computed for the same code
 
@@ -49,11 +51,18 @@ def load_assignments(references: str) -> list[Assignment]:
 
 def _add_digests(assignment: Assignment, folder: Path) -> Assignment:
     """Add the digests of the code in an exercise's file and the neighbors that it imports."""
-    file, _, variable = assignment.reference.rpartition(":")
-    files = [Path(file).absolute(), *assignment.neighbors]
-    trees = [parse_quietly(each.read_bytes()) for each in files]
-    digest = compute_digest(variable, [*trees, *read_later_imports(files, trees, folder)])
+    _, _, variable = assignment.reference.rpartition(":")
+    trees = [parse_quietly(each.read_bytes()) for each in assignment.files]
+    digest = compute_digest(variable, [*trees, *read_imports(assignment.files, trees, folder).values()])
     return assignment._replace(digest=digest, old_digests=frozenset(list_old_digests(variable, trees)))
+
+
+def list_shared_files(assignment: Assignment, folder: Path) -> set[Path]:
+    """Return the files that define an exercise, and those in its folder that they or its starter import."""
+    trees = {each: parse_quietly(each.read_bytes()) for each in assignment.files}
+    with suppress(SyntaxError):  # Such a starter imports nothing.
+        trees[folder / STARTER_FILE] = parse_quietly(str(assignment.exercise.starter))
+    return {*assignment.files, *read_imports(list(trees), list(trees.values()), folder)}
 
 
 def _split(text: str) -> list[str]:
@@ -116,4 +125,8 @@ def load_assignment(reference: str) -> Assignment:
     for module in list_modules(path.parent):
         values += vars(sys.modules[module]).values()
     known = {value.name: value for value in values if isinstance(value, Exercise)}
-    return Assignment(reference, exercises[variable], path.parent, CATALOG | known, tuple(neighbors))
+    try:
+        _ = exercises[variable].given  # It is read now, before a student's files can interfere.
+    except (SyntaxError, ValueError) as error:
+        raise UsageError(f"{reference} can't be graded: {error}") from None
+    return Assignment(reference, exercises[variable], path.parent, CATALOG | known, (path, *neighbors))

@@ -16,12 +16,7 @@ from consensus_book.grading.editor.targets import Submission, Target
 from consensus_book.grading.editor.user_property import PropertyError, is_property_error
 from consensus_book.grading.grader import Grader
 from consensus_book.grading.playground import case_from_settings
-from consensus_book.grading.submission import (
-    SubmissionError,
-    describe_grader_error,
-    is_grader_error,
-    to_submission_error,
-)
+from consensus_book.grading.submission import describe_grader_error, is_grader_error, to_submission_error
 from consensus_lab import ProtocolError
 from consensus_lab.widgets.requests.dispatch import Request
 
@@ -123,12 +118,9 @@ def check_code(target: Target, request: CheckRequest) -> CheckReply | ProgressRe
     except KeyboardInterrupt:  # the reader interrupted the kernel
         raise ProtocolError("the check was interrupted") from None
     except BaseException as error:  # user code can raise anything, including SystemExit
-        if isinstance(error, SubmissionError):
-            mistake = error
-        elif is_grader_error(error, target.requires_field):
+        if is_grader_error(error, target.requires_field):
             raise ProtocolError(describe_grader_error(error)) from None
-        else:
-            mistake = to_submission_error(error, submission.code or "")
+        mistake = to_submission_error(error, submission.code or "")
         result = encode_error(PropertyError(mistake.why) if is_property_error(error, typed) else mistake)
         output, progress = output or mistake.output, None
     if output:  # What a handler prints is in its step's caption.

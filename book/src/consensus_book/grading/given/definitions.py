@@ -1,0 +1,193 @@
+"""Compare some classes, and all that they use, with an answer's versions of them.
+
+An answer may be one file, several modules, or cells that have run in any order. So this compares the objects that would
+run, and not a text. `Definitions` starts at the classes, and records each object that it reaches as a `_Part`. It then
+takes the same steps from the answer's classes.
+
+=========  ==========================  =============================================
+Object     Compared                    Followed
+=========  ==========================  =============================================
+class      its name and field names    its bases and members
+function   its code; see `functions`   its globals, closure and default arguments
+container  its length                  its items
+number     its value, as for a string
+instance                               its class and attributes
+=========  ==========================  =============================================
+
+The steps end at a library. One of its classes must be the same object, and one of its instances of the same class.
+"""
+
+import sys
+from collections import deque
+from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence, Set
+from dataclasses import Field
+from functools import partial
+from numbers import Number
+from types import BuiltinFunctionType, FunctionType, ModuleType, SimpleNamespace
+from typing import Any, NamedTuple
+
+from consensus_book.grading.given.functions import list_forms
+from consensus_lab import Message
+from consensus_lab.model.engine.shared_state import list_wrapped, read_cells
+from consensus_lab.model.introspection.source import (
+    is_installed,
+    is_written_by_dataclass,
+    list_annotated,
+    list_globals,
+    list_names,
+    read_global,
+)
+from consensus_lab.model.node import is_generated, split_arguments
+from consensus_lab.model.values.ordering import get_uncached_attributes
+
+LIBRARIES = frozenset({"consensus_book", "consensus_lab", *sys.stdlib_module_names})
+BOOKKEEPING = ("state_defaults", "_annotated", "_arguments", "_class_body", "_fields", "__annotate_func__")
+MISSING: Any = object()
+
+# Where an object leads. A key is the name of a global, a dot and the name of a member, or else a position.
+Steps = dict[str | int, Any]
+
+
+class Change(NamedTuple):
+    """A definition that differs in an answer."""
+
+    name: str  # such as "Charge" or "Customer.receive"
+    value: object  # in the answer, or MISSING
+
+
+class _Part(NamedTuple):
+    """An object as it was when it was recorded."""
+
+    forms: set[Hashable]  # An equal object has one of these too.
+    steps: Steps
+
+
+class Definitions:
+    """Some `roots` by name, and all that they use, other than the definitions whose names are `excluded`.
+
+    Attributes
+    ----------
+    names : set of str
+        The name of each definition that was reached.
+    """
+
+    def __init__(self, roots: Mapping[str, Any], excluded: Collection[str]) -> None:
+        self._roots = roots
+        self._excluded = excluded
+        self._parts: dict[int, _Part] = {}  # by the ID of each object, which a root or a step keeps alive
+        self.names: set[str] = set()
+        queue = deque(roots.items())
+        while queue:
+            name, value = queue.popleft()
+            self.names.add(name)
+            if id(value) not in self._parts:
+                part = self._parts[id(value)] = _split(value, _is_from_library(value))
+                queue += [(label, part.steps[key]) for key, label in self._name_steps(name, part.steps)]
+
+    def find_change(self, namespace: Mapping[str, Any]) -> Change | None:
+        """Return the first definition that differs among an answer's globals. It may lack any of the roots."""
+        queue = deque((name, root, namespace[name]) for name, root in self._roots.items() if name in namespace)
+        seen = {}  # Its values keep their IDs from being used again.
+        while queue:
+            name, original, value = queue.popleft()
+            if original is MISSING or value is MISSING:
+                return Change(name, value)
+            if (id(original), id(value)) in seen:
+                continue
+            seen[id(original), id(value)] = value
+            expected, found = self._parts[id(original)], _split(value, _is_from_library(original))
+            if expected.forms.isdisjoint(found.forms):
+                return Change(name, value)
+            # A new member changes a class, since it may be a handler or hide an inherited one.
+            steps = expected.steps | dict.fromkeys(found.steps.keys() - expected.steps.keys(), MISSING)
+            for key, label in self._name_steps(name, steps if isinstance(original, type) else expected.steps):
+                queue.append((label, steps[key], found.steps.get(key, MISSING)))
+        return None
+
+    def _name_steps(self, name: str, steps: Steps) -> Iterator[tuple[str | int, str]]:
+        """Yield the key of each step that isn't excluded, and the name of the definition that it leads to."""
+        for key, value in steps.items():
+            class_name = value.__name__ if isinstance(value, type) else ""
+            if isinstance(key, str):
+                label = name + key if key.startswith(".") else key
+            else:
+                label = class_name if class_name and not _is_from_library(value) else name
+            if label not in self._excluded and class_name not in self._excluded:
+                yield key, label
+
+
+def _is_from_library(value: object) -> bool:
+    """Return whether Python or an installed package defines a class, a function, a module or an instance's class."""
+    if isinstance(value, FunctionType):
+        module = str(value.__globals__.get("__name__"))
+    elif isinstance(value, ModuleType):
+        module = value.__name__
+    else:
+        module = str((value if isinstance(value, type) else type(value)).__module__)
+    return module.partition(".")[0] in LIBRARIES or (module != "__main__" and is_installed(module))
+
+
+def _split(value: Any, is_library: bool) -> _Part:
+    """Return what to compare in an object, and where it leads."""
+    if isinstance(value, type):
+        if is_library and not is_generated(value) and "<locals>" not in value.__qualname__:
+            return _Part({value}, {})
+        _, arguments = split_arguments(value)
+        return _Part(
+            {(value.__name__, list_annotated(value))}, {0: value.__bases__, 1: arguments} | _list_members(value)
+        )
+    if isinstance(value, FunctionType):
+        closure = read_cells(dict(zip(value.__code__.co_freevars, value.__closure__ or ())))
+        steps: Steps = dict(enumerate([value.__defaults__, value.__kwdefaults__, closure]))
+        return _Part(list_forms(value.__code__, not is_library), steps if is_library else steps | _list_globals(value))
+    if isinstance(value, ModuleType | BuiltinFunctionType):
+        return _Part({value.__name__}, {})
+    if isinstance(value, Number | str | bytes | range):
+        return _Part({repr(value)}, {0: type(value)})
+    items = _list_items(value, is_library)
+    return _Part({len(items)}, dict(enumerate([type(value), *items])))
+
+
+def _list_members(cls: type) -> Steps:
+    """Return the members that the author of a class wrote, as opposed to Python or a base class."""
+    members: Steps = {}
+    for name, member in vars(cls).items():
+        functions = list_wrapped(member)
+        is_internal = name.startswith("_") and name.endswith("_") and not functions
+        is_written = any(each and is_written_by_dataclass(each.__code__) for each in functions)
+        if not (is_internal or is_written or name in BOOKKEEPING):
+            members[f".{name}"] = member
+    fields = vars(cls).get("__dataclass_fields__", {})  # A mutable default is only there.
+    return members | {f".{name}": fields[name] for name in list_annotated(cls) if name in fields}
+
+
+def _list_globals(function: FunctionType) -> Steps:
+    """Return the globals that a function uses. In a module among them, it may use any attribute that it names."""
+    namespace = function.__globals__
+    names = [name for name in list_globals(function.__code__) if name in namespace and not name.startswith("__")]
+    found = [(name, read_global(namespace, name)) for name in names]
+    for name, value in found:  # The list grows as modules are found.
+        is_parent = isinstance(value, ModuleType) and ("." not in name or "." in value.__name__)
+        if is_parent and not _is_from_library(value):
+            attributes = [each for each in list_names(function.__code__) if each in vars(value)]
+            found += [(f"{name}.{each}", vars(value)[each]) for each in attributes if each not in name.split(".")]
+    return dict(found)
+
+
+def _list_items(value: Any, is_library: bool) -> Sequence[Any]:
+    """Return what a container, a wrapper of functions or another instance holds."""
+    if isinstance(value, Mapping):
+        return list(value.items())
+    if isinstance(value, Set):
+        return sorted(value, key=repr)
+    if isinstance(value, tuple | list | deque):
+        return value
+    if isinstance(value, Message):
+        return value._values()  # pyright: ignore[reportPrivateUsage]
+    if isinstance(value, Field):
+        return [value.default, value.default_factory]
+    if isinstance(value, partial):
+        return [value.func, value.args, value.keywords]
+    if is_library and not isinstance(value, SimpleNamespace):
+        return list_wrapped(value)
+    return list(get_uncached_attributes(value).items())
