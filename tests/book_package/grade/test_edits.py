@@ -1,6 +1,7 @@
 """The command never silently undoes what a teacher has typed in the gradebook."""
 
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -160,3 +161,112 @@ def test_name_with_an_accent_works_in_an_ascii_locale(tmp_path_factory):
     command = [sys.executable, "-m", "consensus_book.grade", "off_by_one", "in"]
     subprocess.run(command, cwd=tmp_path, env=environment, check=True, capture_output=True)
     assert [row["student"] for row in read_records(tmp_path / "grades" / "gradebook.csv")] == ["José", "ada"]
+
+
+def read_index(course, student):
+    return (course.gradebook.parent / "feedback" / student / "index.txt").read_text(encoding="utf-8")
+
+
+def add_rows(course, *rows):
+    write_rows(course.gradebook, [*read_rows(course.gradebook), *rows])
+
+
+@pytest.mark.parametrize(
+    ("student", "text", "total"),
+    [("bob", "passed, secret", "1"), ("ada", "secret", "0"), ("bob", "Passed an  earlier version (secret)", "0")],
+)
+def test_index_says_whether_an_override_counts_and_keeps_its_text_private(course, student, text, total):
+    edit(course, student, cake=text)
+    course.grade("in")
+    effect = "counts" if total == "1" else "doesn't count"
+    assert course.read_column("passed")[student] == total and "secret" not in read_index(course, student)
+    assert f"cake: overridden by your teacher, and {effect} as a pass" in read_index(course, student)
+    edit(course, student, cake="")
+    course.grade("in")
+    assert f"cake: {CLASS[student]}\n" in read_index(course, student)
+
+
+def test_override_counts_for_a_student_who_was_added_by_hand(course, capsys):
+    own = [["count", '=COUNTIF(B2:B3,"passed")', "=SUM(C2:C3)", ""], ["", "passed = 1 point", "", ""]]
+    add_rows(course, ["dee", "passed orally", "", ""], *own)
+    for _ in range(2):
+        course.grade("in")
+        assert read_rows(course.gradebook)[3:] == [["dee", "passed orally", "1", ""], *own]
+    assert "counts as a pass" in read_index(course, "dee")
+    edit(course, "dee", cake="")
+    for _ in range(2):
+        course.grade("in")
+        assert read_rows(course.gradebook)[3:] == [["dee", "", "0", ""], *own]
+    assert capsys.readouterr().out.count("dee, cake: 'passed orally' is gone") == 1
+    assert not (course.gradebook.parent / "feedback" / "dee").exists()
+
+
+def test_student_who_was_added_by_hand_can_hand_in_work(course):
+    add_rows(course, ["dee", "passed orally", "", ""])
+    course.grade("in")
+    course.write("in", {"dee/a.py": PASS})
+    course.grade("in", exercises="mine.py:pie")
+    assert course.read_column("passed")["dee"] == "2"
+
+
+def test_bare_pass_in_a_row_that_was_added_by_hand_is_named(course, capsys):
+    add_rows(course, ["dee", "passed", "", ""])
+    course.grade("in")
+    assert "dee, cake: 'passed' doesn't count; add a word" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("name", "other"),
+    [
+        ("s1003", "Cy Young (s1003)"),
+        ("s1003", "s1030"),
+        ("1003", "1004"),
+        ("123456789012", "123456789013"),
+        ("123456789012", "1.33457E+11"),
+        ("kim (3400)", "Kim A (3400)"),
+        ("2027-01-03", "1/4/2027"),
+        ("mar-1", "Mark 1"),
+        ("20-31", "31-20"),
+    ],
+)
+def test_rename_stops_the_command_even_with_a_digit(course, name, other):
+    course.hand_in("in", {f"{name}/a.py": PASS}, "--add-students")
+    edit(course, name, student=other)
+    assert_stops(course, re.escape(f"is named {other!r}"))
+
+
+@pytest.mark.parametrize(
+    ("name", "other"),
+    [
+        ("s1003", "S1003"),
+        ("1003", "1,003"),
+        ("123456789012", "1.23457E+11"),
+        ("12345678901234567", "12345678901234500"),
+        ("2027-01-03", "1/3/27"),
+        ("1-3", "03-Jan"),
+        ("sept2", "09/02/2027 00:00"),
+    ],
+)
+def test_name_that_a_spreadsheet_has_rewritten_is_put_back(course, name, other):
+    cells = course.hand_in("in", {f"{name}/a.py": PASS}, "--add-students")
+    edit(course, name, student=other)
+    assert course.grade("in") == cells
+
+
+def test_exercise_that_was_graded_elsewhere_joins_and_its_copy_does_not(course, capsys):
+    grades = course.gradebook.parent
+    shutil.copytree(grades, course.folder / "theirs")
+    course.write("late", {"bob/a.py": PASS, "cy/a.py": PASS})
+    course.grade("late", "--output", "theirs", "--add-students", exercises="mine.py:pie")
+    for name in "pie", "pie_old":
+        shutil.copytree(course.folder / "theirs" / "pie", grades / name)
+    write_files(grades, {"notes/grades.csv": "name,mark"})
+    for _ in range(2):
+        course.grade("in")
+        assert course.read_column("passed") == {"ada": "1", "bob": "1", "cy": "1"}
+    assert read_rows(course.gradebook)[0] == ["student", "cake", "pie", "passed", "gradebook_row"]
+    printed = capsys.readouterr().out.replace(os.sep, "/")
+    assert printed.count("now count:\n  pie, from grades/pie, with the new students 'cy'") == 1
+    assert (
+        printed.count("grades/pie_old: its rows were graded for pie") == printed.count("grades/notes: the first") == 2
+    )

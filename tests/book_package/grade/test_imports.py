@@ -1,5 +1,8 @@
 """A student's own files come first, and the teacher's exercise is always the one that counts."""
 
+import os
+from unittest.mock import patch
+
 import pytest
 
 from tests.book_package.grade.homework import (
@@ -11,7 +14,9 @@ from tests.book_package.grade.homework import (
     write_files,
     write_notebook,
 )
+from tests.book_package.grading import shop
 from tests.book_package.grading.answers import EXERCISE, RIGHT, WRONG
+from tools.notebooks import BOOK
 
 HOMEWORK = f"""
 from dataclasses import replace
@@ -84,3 +89,65 @@ def test_single_file_imports_the_modules_beside_it(tmp_path):
     write_files(tmp_path / "course", COURSE)
     write_files(tmp_path / "ada", {"solution.py": MISTAKE, "main.py": import_from("solution")})
     assert list_verdicts(grade_source(tmp_path, "ada/main.py", exercise=REFERENCE)) == {"main.py": "failed"}
+
+
+SHOP = {
+    "homework.py": "import limits\nfrom dataclasses import replace\nfrom pathlib import Path\n"
+    "from tests.book_package.grading.shop import PAY\n"
+    "pay = replace(PAY, starter=Path(__file__).with_name('shop.py'))",
+    "shop.py": shop.STARTER.replace("TRIES = 2", "from kit import tries").replace("< TRIES", "< tries.COUNT"),
+    "kit/__init__.py": "",
+    "kit/tries.py": "COUNT = 2\nOTHER = 1\ndef load():\n    import late",
+    "kit/answer.py": shop.RIGHT,
+    "late.py": "",
+    "limits.py": "",
+    "solution.py": shop.RIGHT,
+}
+FIXED = "class Server(Server):\n    def receive(self, sender, message):\n        self.paid = 1\n"
+CHECK = "from homework import pay\npay.check(Server)"
+
+
+def grade_shop(folder, files, source="in"):
+    write_files(folder, SHOP | files)
+    with patch.dict(os.environ, PYTHONPATH=str(BOOK.parent)):
+        rows = grade_source(folder, source, exercise="homework.py:pay")
+    return {name: f"{row['verdict']}: {row['why']}" for name, row in rows.items()}
+
+
+@pytest.mark.ci
+def test_answer_falls_back_only_on_the_handouts(tmp_path):
+    files = {
+        "in/ada/a.py": f"import homework, late, limits\nfrom shop import *\n{FIXED}",
+        "in/bob/a.py": "from solution import *\nclass Mine(Server): pass",
+        "in/cy/a.ipynb": write_notebook("from kit.answer import *", CHECK),
+        "in/dee/a.py": f"import importlib\nimportlib.import_module('in.ada.a')\n{shop.RIGHT}",
+    }
+    rows = grade_shop(tmp_path, files)
+    assert rows["ada/a.py"].startswith("passed")
+    for name, module in ("bob/a.py", "solution"), ("cy/a.ipynb", "kit.answer"), ("dee/a.py", "in.ada.a"):
+        assert rows[name].startswith(f"error: ModuleNotFoundError: No module named '{module}'. Hand it in")
+
+
+@pytest.mark.ci
+def test_single_file_in_the_teachers_folder_does_not_own_the_solution(tmp_path):
+    rows = grade_shop(tmp_path, {"bob.py": "from solution import *\nclass Mine(Server): pass"}, "bob.py")
+    assert "No module named 'solution'" in rows["bob.py"]
+
+
+@pytest.mark.ci
+def test_given_code_is_compared_with_the_teachers_wherever_it_is(tmp_path):
+    imported = f"from shop import *\n{FIXED}"
+    files = {
+        "in/ada/a.ipynb": write_notebook(f"%%time\n{SHOP['shop.py']}", FIXED, CHECK),
+        "in/bob/a.ipynb": write_notebook(imported, CHECK),
+        "in/bob/kit/__init__.py": "",
+        "in/bob/kit/tries.py": "COUNT = 2\nOTHER = 5",
+        "in/cy/a.ipynb": write_notebook("from shop import *", CHECK),
+        "in/cy/kit/__init__.py": "",
+        "in/cy/kit/tries.py": "COUNT = 1",
+        "in/dee/a.py": "from shop import *\ntries.COUNT = 1\nclass Mine(Server): pass",
+    }
+    rows = grade_shop(tmp_path, files)
+    assert rows["ada/a.ipynb"].startswith("passed") and rows["bob/a.ipynb"].startswith("passed")
+    for name in "cy/a.ipynb", "dee/a.py":
+        assert rows[name].startswith("error: tries is given") and "tries.COUNT differs" in rows[name]
