@@ -8,6 +8,7 @@ import enum
 import logging
 from dataclasses import dataclass
 from functools import partial
+from operator import attrgetter
 from typing import NamedTuple
 
 from consensus_lab import Message, Node
@@ -72,6 +73,7 @@ class Client(Base):
 
     sent: int = 0
     durable = ("sent",)
+    count = property(attrgetter("sent"))
 
     @property
     def price(self):

@@ -442,7 +442,7 @@ class Exercise:
         ProtocolError
             If the submission has changed given code.
         """
-        require_unchanged(self.given, namespace or {}, self.class_name)
+        require_unchanged(self.given, namespace or {}, self.class_name, self.follows)
         namespace = {**(namespace or {}), self.class_name: protocol}
         return Grader(self.cases, protocol, namespace, self._add_hint, self.evidence, waits_for_pass=True)
 

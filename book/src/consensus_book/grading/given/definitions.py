@@ -152,9 +152,9 @@ def _list_members(cls: type) -> Steps:
     """Return the members that the author of a class wrote, as opposed to Python or a base class."""
     members: Steps = {}
     for name, member in vars(cls).items():
-        functions = list_wrapped(member)
+        functions = [each for each in list_wrapped(member) if isinstance(each, FunctionType)]
         is_internal = name.startswith("_") and name.endswith("_") and not functions
-        is_written = any(each and is_written_by_dataclass(each.__code__) for each in functions)
+        is_written = any(is_written_by_dataclass(each.__code__) for each in functions)
         if not (is_internal or is_written or name in BOOKKEEPING):
             members[f".{name}"] = member
     fields = vars(cls).get("__dataclass_fields__", {})  # A mutable default is only there.

@@ -47,7 +47,7 @@ def read_definitions(
     return Definitions(roots, {*open_names, *_list_derived(parse_quietly(starter), open_names)})
 
 
-def require_unchanged(given: Definitions, namespace: Mapping[str, Any], class_name: str) -> None:
+def require_unchanged(given: Definitions, namespace: Mapping[str, Any], class_name: str, follows: str) -> None:
     """Raise GivenCodeError if one of the given definitions differs among an answer's globals."""
     change = given.find_change(namespace)
     if change is None:
@@ -56,9 +56,10 @@ def require_unchanged(given: Definitions, namespace: Mapping[str, Any], class_na
     problem = "is missing" if change.value is MISSING else "differs from the starter code"
     why = (
         f"{name} is given, so it must stay as it is, but {'it' if change.name == name else change.name} {problem}. "
-        f"Undo your change, or copy {name} from the starter code, and solve the task in {class_name}. "
-        "In the editor, Reset shows the starter code, and Restore my code brings yours back."
+        f"Undo your change, or copy {name} from the starter code, and solve the task in {class_name}."
     )
+    if not follows:  # There, Reset goes back to the answer to the earlier exercise.
+        why += " In the editor, Reset shows the starter code, and Restore my code brings yours back."
     code = change.value.__code__ if isinstance(change.value, FunctionType) else None
     error = GivenCodeError(why, code.co_firstlineno if code and code.co_filename == SUBMISSION_FILE else None)
     error.headline = f"{name} must not be changed"
