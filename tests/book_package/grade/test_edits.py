@@ -270,3 +270,9 @@ def test_exercise_that_was_graded_elsewhere_joins_and_its_copy_does_not(course, 
     assert (
         printed.count("grades/pie_old: its rows were graded for pie") == printed.count("grades/notes: the first") == 2
     )
+
+
+def test_pass_under_an_override_is_not_said_to_count(course, capsys):
+    edit(course, "ada", cake="copied")
+    course.hand_in("in", {"ada/b.py": FAIL, "bob/b.py": PASS})
+    assert "and the pass counts:\n  bob\n" in capsys.readouterr().out

@@ -106,6 +106,7 @@ def print_notices(gradebook: Gradebook, exercises: Collection[str]) -> None:
     for exercise, column in gradebook.columns.items():
         passed = {student: standing.attempts for student, standing in column.items() if standing.text == PASSED}
         mixed = [student for student, attempts in passed.items() if any(each.verdict != PASSED for each in attempts)]
+        mixed = [student for student in mixed if exercise not in gradebook.find_overrides(student)]
         if exercise in exercises:
             _print_list(f"These students have both a pass and a failure in {exercise}, and the pass counts:", mixed)
         _print_list(

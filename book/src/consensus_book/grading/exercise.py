@@ -392,7 +392,7 @@ class Exercise:
         ValueError
             If one of them hasn't been created.
         """
-        steps = {self.name: self}  # Exercises may follow each other in a circle.
+        steps: dict[str, Exercise] = {self.name: self}  # Exercises may follow each other in a circle.
         name = self.follows
         while name and name not in steps:
             if name not in _exercises:
