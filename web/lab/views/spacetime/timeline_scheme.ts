@@ -19,6 +19,7 @@ import { drawChoice, labelFocus } from "./timeline_labels.ts";
 const ROW_HEIGHT = { min: 20, max: 156, maxBallots: 52 };
 const TOP = { plain: 40, withOutput: 48, ballots: 80 }; // the y of the first lifeline
 const PHASES_ROOM = 40;
+const NAME_GAP = 4; // from the last field of a node to the name of the next
 const WINDOW_STEPS = 80;
 const MAX_WHOLE_STEPS = 110; // A run that is only a little longer than the window is shown whole.
 
@@ -79,7 +80,7 @@ function layOutRows(context: Context, room: Room, top: number, maxRowHeight: num
   const bottom = Math.max(gapToAxis + AXIS_HEIGHT, marginHeights.at(-1)!);
   const free = maxHeight - top - bottom;
   // A row that needs more than an even share for its fields gets it, and the others share the rest.
-  const needs = marginHeights.slice(0, -1);
+  const needs = marginHeights.slice(0, -1).map((height) => height + NAME_GAP);
   const tall = needs.filter((need) => need > free / needs.length);
   const rest = tall.reduce((height, need) => height - need, free);
   const share = clamp(
