@@ -16,7 +16,8 @@ with ``Figure(run)`` or call ``Figure(run).save("vote.html")``.
 
 A protocol of your own is a `Node` class. Its annotated attributes are the state of one node, and each of its methods
 handles one event. They act with ``self.send(to, message)``, ``self.broadcast(message)``, which includes the sender,
-``self.decide(value)`` and ``self.set_timer(name, after=2)``. Here each node decides the first value that it hears:
+``self.decide(value)`` and ``self.set_timer(name, after=2)``, which leads to a call of ``timeout(self, name)``. Here
+each node decides the first value that it hears:
 
 >>> from consensus_lab import Message, Node, always, explore
 >>> class Suggest(Message):
@@ -33,8 +34,8 @@ handles one event. They act with ``self.send(to, message)``, ``self.broadcast(me
 ...             self.decide(message.value)
 
 `explore` tries every order of events. By default it checks Agreement (no two nodes decide differently), Validity (only
-a proposed value is decided) and Termination (every node that stays up decides). A result is true if its property holds,
-and otherwise has a shortest run that breaks it:
+a proposed value is decided) and Termination (every node that stays up decides). A result is true only if its property
+holds. If it is violated, the result has a shortest run that shows it, which you can print:
 
 >>> system = System(FirstWins, n=2, proposals={0: "red", 1: "blue"})
 >>> agreement = explore(system).results["Agreement"]
@@ -49,9 +50,14 @@ A property of your own is a condition on the state of all the nodes. ``c[0]`` is
 >>> bool(explore(system, properties=[at_most_twice]).results)
 True
 
-``print(explore(system))`` gives every verdict. Nothing fails and no timer fires unless the system allows it, as with
-``crashes=1``, ``network="lossy"`` or ``timeouts=2``. If your protocol isn't meant to decide, set ``decides = False`` in
-its class.
+``print(explore(system))`` gives every verdict. One may be *inconclusive*, which is false too, and says what to change.
+A search tries only what its `System` allows:
+
+- ``timeouts=2`` lets two timers fire.
+- ``crashes=1`` lets a node crash, which resets the fields that its class doesn't list as ``durable``.
+- ``network="lossy"`` lets messages be lost, or delivered twice.
+
+If your protocol isn't meant to decide, set ``decides = False`` in its class.
 
 Most programs need only these twelve names. Each has its own help, as in ``help(Node)``. The last two are in
 `consensus_lab.widgets`.
