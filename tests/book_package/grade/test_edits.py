@@ -276,3 +276,27 @@ def test_pass_under_an_override_is_not_said_to_count(course, capsys):
     edit(course, "ada", cake="copied")
     course.hand_in("in", {"ada/b.py": FAIL, "bob/b.py": PASS})
     assert "and the pass counts:\n  bob\n" in capsys.readouterr().out
+
+
+def test_exercise_waits_to_join_until_the_teachers_column_is_renamed(course, capsys):
+    course.grade("in", exercises="mine.py:pie")
+    course.gradebook.with_name(".gradebook.copy").write_text("student,gradebook_row,cake,passed", encoding="utf-8")
+    write_rows(course.gradebook, [["student", "cake", "pie"], ["ada", "passed", "8"], ["bob", "failed", "9"]])
+    course.grade("in")
+    assert "pie: the gradebook has a column of yours" in capsys.readouterr().out
+    assert "overridden" not in read_index(course, "ada")
+    headings, *rows = read_rows(course.gradebook)
+    write_rows(course.gradebook, [[heading.replace("pie", "pie mark") for heading in headings], *rows])
+    course.grade("in")
+    assert course.read_column("passed") == {"ada": "2", "bob": "0"}
+
+
+def test_what_the_totals_leave_out_is_named(course, capsys):
+    course.grade("in", exercises="mine.py:pie")
+    (course.gradebook.parent / "pie").rename(course.folder / "pie")
+    headings, *rows = read_rows(course.gradebook)
+    write_rows(course.gradebook, [[*headings, "cake"], *rows, ["Bob", "passed orally"]])
+    course.grade("in")
+    printed = capsys.readouterr().out
+    for note in "pie no longer has a folder", "cake is the heading of several", "Bob: this row is counted apart from":
+        assert note in printed

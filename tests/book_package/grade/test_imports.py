@@ -120,10 +120,13 @@ def test_answer_falls_back_only_on_the_handouts(tmp_path):
         "in/ada/a.py": f"import homework, late, limits\nfrom shop import *\n{FIXED}",
         "in/bob/a.py": "from solution import *\nclass Mine(Server): pass",
         "in/cy/a.ipynb": write_notebook("from kit.answer import *", CHECK),
+        "in/eve/a.py": f"import shop\n{FIXED.replace('(Server)', '(shop.Server)')}",
+        "in/fay/a.ipynb": write_notebook("from shop import *", "from solution import Server", CHECK),
         "in/dee/a.py": f"import importlib\nimportlib.import_module('in.ada.a')\n{shop.RIGHT}",
     }
     rows = grade_shop(tmp_path, files)
-    assert rows["ada/a.py"].startswith("passed")
+    assert rows["ada/a.py"].startswith("passed") and rows["eve/a.py"].startswith("passed")
+    assert rows["fay/a.ipynb"].startswith("failed") and "No module named 'solution'" in rows["fay/a.ipynb"]
     for name, module in ("bob/a.py", "solution"), ("cy/a.ipynb", "kit.answer"), ("dee/a.py", "in.ada.a"):
         assert rows[name].startswith(f"error: ModuleNotFoundError: No module named '{module}'. Hand it in")
 

@@ -40,7 +40,7 @@ def print_folders(gradebook: Gradebook, listed: Set[str]) -> None:
         )
     _print_list("These exercises have joined the gradebook, and now count:", list(map(to_cell, joined)))
     strays = [to_cell(f"{folder}: {obstacle}") for folder, obstacle in layout.strays.items()]
-    _print_list("These folders aren't counted. To count, one must have the name of the exercise in its rows:", strays)
+    _print_list("These folders have a table, but aren't counted:", strays)
 
 
 def print_edits(gradebook: Gradebook) -> None:

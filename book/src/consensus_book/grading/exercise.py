@@ -12,12 +12,13 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from math import inf
 from pathlib import Path
-from types import EllipsisType
+from types import EllipsisType, ModuleType
 from typing import Any
 
 from consensus_book.grading.given.definitions import Definitions
 from consensus_book.grading.given.starter import read_definitions, require_unchanged
 from consensus_book.grading.grader import Grader
+from consensus_book.grading.handler_errors import PACKAGES
 from consensus_book.grading.outcome import Check, Outcome, Requirement
 from consensus_book.grading.search import CaseSearch, describe_timeouts, sort_counterexamples
 from consensus_book.grading.submission import find_bound_names
@@ -442,8 +443,9 @@ class Exercise:
         ProtocolError
             If the submission has changed given code.
         """
-        require_unchanged(self.given, namespace or {}, self.class_name, self.follows)
         namespace = {**(namespace or {}), self.class_name: protocol}
+        namespace |= _find_imported([name for name in self.named_classes if name not in namespace], protocol, namespace)
+        require_unchanged(self.given, namespace, self.class_name, self.follows)
         return Grader(self.cases, protocol, namespace, self._add_hint, self.evidence, waits_for_pass=True)
 
     def check(self, protocol: type[Node], namespace: Mapping[str, Any] | None = None) -> Outcome:
@@ -475,6 +477,16 @@ class Exercise:
         if namespace is None and protocol.__module__ in sys.modules:
             namespace = vars(sys.modules[protocol.__module__])
         return self.create_grader(protocol, namespace).grade()
+
+
+def _find_imported(names: Sequence[str], protocol: type[Node], namespace: Mapping[str, Any]) -> dict[str, type[Node]]:
+    """Return those of the named classes that are in a module which an answer imports, or takes a class from."""
+    found: dict[str, type[Node]] = {}
+    for value in (*protocol.__mro__, *namespace.values()) if names else ():
+        module = sys.modules.get(value.__module__) if isinstance(value, type) else value
+        if isinstance(module, ModuleType) and module.__name__.partition(".")[0] not in PACKAGES:
+            found = {name: vars(module)[name] for name in names if is_protocol(vars(module).get(name))} | found
+    return found
 
 
 def _find_violation_in_outage(system: System, properties: Sequence[Property]) -> Run | None:

@@ -6,7 +6,7 @@ release has no copy.
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from consensus_book.grade.finding.students import to_name
 from consensus_book.grade.records.layout import STUDENT, Layout
@@ -52,7 +52,7 @@ class Edits:
         """Return whether the command wrote a student's total last time."""
         return student in self._last
 
-    def require_columns(self, headings: Collection[str | int], exercises: Iterable[str]) -> None:
+    def require_columns(self, headings: Mapping[str | int, str], exercises: Iterable[str]) -> None:
         """Raise UsageError if the column of one of the graded `exercises` has been deleted or renamed."""
         missing = [name for name in (*exercises, PASSED) if name not in headings]
         self._require_none(
@@ -62,6 +62,11 @@ class Edits:
             f"To remove an exercise, move its folder out of {self._layout.gradebook.parent} too.",
         )
         self.notes += [f"there was no column {name}, so it is added" for name in missing]
+        repeated = {name for key, name in headings.items() if key != name and name in self._layout.folders}
+        self.notes += [f"{name} is the heading of several columns, and only the first counts" for name in repeated]
+        had_table = [name for name in self._copy.headings if OVERRIDE.format(name) in self._copy.headings]
+        gone = [name for name in had_table if name not in self._layout.folders]
+        self.notes += [f"{name} no longer has a folder with its grades, so the totals leave it out" for name in gone]
 
     def require_names(self, rows: Sequence[Row], students: Collection[str]) -> None:
         """Raise UsageError if a row that has a key may now be meant for somebody else."""

@@ -32,6 +32,7 @@ class Gradebook:
         self._old_names = {old: new for table in self.tables.values() for old, new in table.old_names.items()}
         self._own_columns = [STUDENT, *self.columns, PASSED, KEY]
         self.students = {student for column in self.columns.values() for student in column}
+        self._by_lowercase = {student.casefold(): student for student in sorted(self.students)}
         self.rows: dict[str, Row] = {}  # by student, as `save` has written them
         self.notes: list[str] = []  # what it has to say about the teacher's edits
 
@@ -114,13 +115,16 @@ class Gradebook:
 
     def _update_added(self, row: Row, edits: Edits) -> Row:
         """Return a row that has no key, with its total if it is a student's."""
+        typed = to_name(row[STUDENT])
+        if namesake := self._by_lowercase.get(typed.casefold()):
+            edits.notes.append(f"{typed}: this row is counted apart from {namesake!r}; if they are one, use that name")
         if student := self._find_added_student(row, edits):
             updated = self._update(row, student, edits)
             return {key: updated[key] if cell else "" for key, cell in row.items()} | {PASSED: updated[PASSED]}
         for name in self.columns:
-            if row[STUDENT].strip() and is_pass(row[name]) and not is_override(row[name]):
+            if typed and is_pass(row[name]) and not is_override(row[name]):
                 fix = 'add a word to it, as in "passed on paper"'
-                edits.notes.append(f"{to_name(row[STUDENT])}, {name}: {row[name]!r} doesn't count; {fix}")
+                edits.notes.append(f"{typed}, {name}: {row[name]!r} doesn't count; {fix}")
         return row
 
     def _copy_row(self, row: Row, student: str) -> Row:

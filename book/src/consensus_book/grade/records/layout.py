@@ -9,7 +9,7 @@ from typing import NamedTuple
 from filelock import FileLock, Timeout
 
 from consensus_book.grade.records.grades import GRADES_FILE, GradeTable
-from consensus_book.grade.records.tables import read_table
+from consensus_book.grade.records.tables import Row, read_table
 from consensus_book.grade.records.versions import Versions
 from consensus_book.grade.results import VERDICTS, UsageError
 
@@ -97,19 +97,23 @@ def _find_tables(root: Path) -> Layout:
 
     listed = read_exercises(GRADEBOOK_FILE)
     known = read_exercises(COPY_FILE) if (root / COPY_FILE).exists() else listed
-    obstacles = {name: _find_obstacle(name, folder) for name, folder in folders.items() if name not in known}
+    rows = read_table(root / GRADEBOOK_FILE, [STUDENT], list(folders)).rows
+    obstacles = {name: _find_obstacle(name, folder, rows) for name, folder in folders.items() if name not in known}
     counted = {name: folders[name] for name in (*listed, *known, *folders) if not obstacles.get(name)}
     joined = [name for name in counted if name not in known]
     strays = {folders[name]: obstacle for name, obstacle in obstacles.items() if obstacle}
     return Layout(root / GRADEBOOK_FILE, root / FEEDBACK_FOLDER, counted, joined, strays)
 
 
-def _find_obstacle(exercise: str, folder: Path) -> str:
-    """Say why the table in a folder can't join the gradebook as that of an exercise, or return "" if it can."""
+def _find_obstacle(exercise: str, folder: Path, rows: Sequence[Row]) -> str:
+    """Say why the table in a folder can't join a gradebook's `rows` as that of an exercise, or return "" if it can."""
     try:
         exercises = {grade.graded_for for grade in GradeTable(folder).grades} - {""}
     except UsageError as error:
         return str(error)
-    if exercise in exercises:
-        return ""
-    return f"its rows were graded for {', '.join(sorted(exercises))}" if exercises else "no row names an exercise"
+    if exercise not in exercises:
+        return f"its rows were graded for {', '.join(sorted(exercises)) or 'no exercise'}, and not for {exercise}"
+    cells = {row.get(exercise, "") for row in rows} - {""}
+    if cells and cells.isdisjoint(VERDICTS.values()):  # They would all be taken for overrides.
+        return f"the gradebook has a column of yours with that heading; rename it, for example to '{exercise} mark'"
+    return ""

@@ -29,6 +29,7 @@ from consensus_book.grading.submission import MAX_CODE_LENGTH, NO_PROTOCOL
 DEFINITION = re.compile(r"^[ \t]*(class|def) ", re.MULTILINE)
 CLASS = re.compile(r"^[ \t]*class ", re.MULTILINE)
 CHECK = re.compile(rb"\.check\b")
+IMPORT_ERRORS = ("ImportError", "ModuleNotFoundError")
 NO_ANSWER = "No answer to this exercise"
 
 
@@ -147,7 +148,9 @@ class Task:
                 result = progress["result"] or failure
                 if result.get("class_name") in self._examples:
                     return errors[0] if errors else self._accept(result, ["This class is the book's own example."])
-                return self._accept(result, notes)
+                # A module that is missing may be why the check lacks a class, or has an old one.
+                imports = [each["why"] for each in errors if each["why"].startswith(IMPORT_ERRORS)]
+                return self._accept(result, notes if result["kind"] == "passed" else notes + imports[:1])
 
             unfinished = [] if progress["has_finished"] else [cell for cell in cells if cell.number >= progress["cell"]]
             if unfinished:

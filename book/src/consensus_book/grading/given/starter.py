@@ -56,7 +56,8 @@ def require_unchanged(given: Definitions, namespace: Mapping[str, Any], class_na
     problem = "is missing" if change.value is MISSING else "differs from the starter code"
     why = (
         f"{name} is given, so it must stay as it is, but {'it' if change.name == name else change.name} {problem}. "
-        f"Undo your change, or copy {name} from the starter code, and solve the task in {class_name}."
+        f"Undo your change, wherever you made it, or copy {name} from the starter code. "
+        f"Solve the task in {class_name}."
     )
     if not follows:  # There, Reset goes back to the answer to the earlier exercise.
         why += " In the editor, Reset shows the starter code, and Restore my code brings yours back."
