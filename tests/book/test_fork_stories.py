@@ -97,15 +97,19 @@ def test_every_proposal_that_is_offered_can_be_made():
 def test_repair_of_a_log_is_told():
     shown = read_figures("05a_raft_rules")["Repairing a log"]
     at = shown.stops[0]
-    assert any("and discards x=2" in caption for caption in list_captions(shown.fork(at, kind="crash", node=1), at))
+    assert any(
+        "and discards x=2 and x=3 in favor of x=9." in caption
+        for caption in list_captions(shown.fork(at, kind="crash", node=1), at)
+    )
 
 
 @pytest.mark.ci
 def test_ballot_that_decides_is_told():
     shown = read_figures("04_paxos")["Why Paxos is safe"]
     scene = shown.fork(22, kind="crash", node=4)
-    assert "D hears Promise 5D accepted 1A blue from A, accepts red, and sends Accept to everyone." in list_captions(
-        scene, 22
+    assert (
+        "D has three promises, whose latest vote is 3D red. It accepts red and sends Accept to everyone."
+        in list_captions(scene, 22)
     )
 
 
@@ -138,7 +142,7 @@ def test_entry_is_shown_before_it_is_discarded():
     scene = read_figures("05_replication")["Two commands, one log"].fork(2, kind="drop", msg=3)
     taken, discarded = [caption for caption in list_captions(scene, 2) if caption.startswith("B ")]
     assert taken.startswith("B hears Accept from A, adds #1 1A Ship 7 to accepted")
-    assert discarded == "B hears Accept from C and discards Ship 7 from its log."
+    assert discarded == "B hears Accept from C and discards Ship 7 in favor of Cancel 7."
 
 
 @pytest.mark.ci

@@ -16,7 +16,7 @@ from consensus_lab.viz.scene.logs import SNAPSHOT, Change, Entry, is_elected, is
 from consensus_lab.viz.scene.printing.phrases import join_phrases
 from consensus_lab.viz.scene.view_model import RunViewModel
 
-MAX_COMMANDS = 3  # that a sentence names
+MAX_COMMANDS = 3  # that a sentence names, unless just one more would be left
 ELECTION_FIELDS = ("role", "is_leader", "current_term")
 
 
@@ -28,7 +28,7 @@ def tell_logs(
     The kinds are an "append" of an entry that is new or is later discarded, a "milestone", which elects a leader or
     is the first to commit an entry, and a "discard".
     """
-    appends, commits, discards = _follow_entries(changes)
+    appends, commits, discards, writes = _follow_entries(changes)
     servers = list_servers(view_model)
     asked: dict[Hashable, Value] = {}  # the command of each request so far, by its sender and serial number
     for step, event in enumerate(view_model.run.events, 1):
@@ -42,10 +42,11 @@ def tell_logs(
             phrases += _tell_commit(view_model, step, commits[step], asked) if step in commits else ()
             yield step, "milestone", f"{view_model.names[event.node]} {', and '.join(phrases)}."
         elif is_milestone or is_discard:
+            reason = f"in favor of {list_commands(writes[step])}" if step in writes else "from its log"
             told: list[Fact] = [
                 fact for fact in facts[step] if isinstance(fact, Changed) and fact.name in ELECTION_FIELDS
             ]
-            told += [Predicate("discards", f"{list_commands(discards[step])} from its log")] if is_discard else []
+            told += [Predicate("discards", f"{list_commands(discards[step])} {reason}")] if is_discard else []
             told += [Predicate("applies", list_commands(commits[step]))] if is_milestone else []
             yield (
                 step,
@@ -56,9 +57,9 @@ def tell_logs(
             yield step, "append", ""
 
 
-def _follow_entries(changes: Iterable[Change]) -> tuple[set[int], dict[int, list[str]], dict[int, list[str]]]:
-    """Return the appends that matter, and by step, the commands that it is the first to commit and that it discards."""
-    appends, commits, discards, seen = set(), {}, {}, set()
+def _follow_entries(changes: Iterable[Change]) -> tuple[set[int], *tuple[dict[int, list[str]], ...]]:
+    """Return the appends that matter, and by step, the commands that it first commits, discards and writes."""
+    appends, commits, discards, writes, seen = set(), {}, {}, {}, set()
     held: dict[tuple[int, int], tuple[Entry | None, int]] = {}  # by server and index, with the step that brought it
     for step, node, position, entry in changes:
         old, taken = held.get((node, position), (None, step))
@@ -69,12 +70,14 @@ def _follow_entries(changes: Iterable[Change]) -> tuple[set[int], dict[int, list
         if old and old is not SNAPSHOT and not is_kept:
             discards.setdefault(step, []).append(_name_entry(old))
             appends.add(taken)
+        if entry and not is_kept:
+            writes.setdefault(step, []).append(_name_entry(entry))
         if entry and entry is not SNAPSHOT and (position, entry) not in seen:
             seen.add((position, entry))
             appends.add(step)
             if entry.is_committed:
                 commits.setdefault(step, []).append(_name_entry(entry))
-    return appends, commits, discards
+    return appends, commits, discards, writes
 
 
 def _name_entry(entry: Entry) -> str:
@@ -83,7 +86,7 @@ def _name_entry(entry: Entry) -> str:
 
 def list_commands(commands: list[str]) -> str:
     """Name the first few commands, and count the others."""
-    if len(commands) > MAX_COMMANDS:
+    if len(commands) > MAX_COMMANDS + 1:
         commands = [*commands[:MAX_COMMANDS], f"{len(commands) - MAX_COMMANDS} more"]
     return join_phrases(commands)
 

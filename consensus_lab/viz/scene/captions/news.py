@@ -59,13 +59,15 @@ def find_news(
 
 def _iter_topics(view_model: RunViewModel, node: int, facts: list[Fact]) -> Iterator[str]:
     """Yield a name for each fact that is news."""
-    classes, card = view_model.system.classes, view_model.get_card_fields(node)
+    classes = view_model.system.classes
+    card = None if classes[node].client else view_model.get_card_fields(node)  # Any change at a client is news.
     is_server = has_log(view_model.get_defaults(node))
     for fact in facts:
         match fact:
-            case Changed(name) if not (is_server and name in REPLICATION_FIELDS):
-                if card is None or classes[node].client or name in (*card, *WELL_KNOWN_FIELDS):
-                    yield name
+            case Changed(name) if (card is None or name in (*card, *WELL_KNOWN_FIELDS)) and not (
+                is_server and name in REPLICATION_FIELDS
+            ):
+                yield name
             case Decided() | Printed():
                 yield type(fact).__name__
             case Sent(messages) if is_server and any(classes[receiver].client for receiver, _ in messages):

@@ -40,11 +40,10 @@ def tell_outlook(view_model: RunViewModel, is_endless: bool) -> Iterator[str]:
 
 def tell_unsent(view_model: RunViewModel, unsent: Sequence[str]) -> Iterator[str]:
     """Yield a sentence if the fork's original proposes some values later, which the reader might think are lost."""
-    noun, verb = ("command", "sent") if list_servers(view_model) else ("proposal", "made")
-    if len(unsent) == 1:
-        yield f"The original run’s later {noun}, {unsent[0]}, isn’t {verb} here."
-    elif unsent:
-        yield f"The original run’s later {noun}s, {list_commands([*unsent])}, aren’t {verb} here."
+    if unsent:
+        noun, verb = ("command", "sent") if list_servers(view_model) else ("proposal", "made")
+        plural, negation = ("s", "aren’t") if len(unsent) > 1 else ("", "isn’t")
+        yield f"The original run’s later {noun}{plural}, {list_commands([*unsent])}, {negation} {verb} here."
 
 
 def _describe_shortage(view_model: RunViewModel) -> str:

@@ -24,8 +24,6 @@ MAX_SHORT_RUN = 40  # steps
 MAX_MOMENTS = 30  # with the start and the ending
 MAX_OPENING = 3  # If a run begins with more proposals than this, they share a moment.
 
-type Group = list[int]  # the steps that one moment tells
-
 
 def choose_moments(
     scene: Scene, fork: int | None, found: Iterable[tuple[int, News]], detailed: Collection[int] | None
@@ -40,8 +38,7 @@ def choose_moments(
     if len(steps) <= MAX_SHORT_RUN and not (is_brief and any("story" in step for step in steps)):
         pairs = enumerate(pairwise(steps), 1)
         shared = {number for number, pair in pairs if all(map(is_idle, pair)) and "verdicts" not in pair[0]}
-        stories = {number: "" for number in range(1, len(steps) + 1) if number not in shared}
-        notes = {}
+        stories, notes = {number: "" for number in range(1, len(steps) + 1) if number not in shared}, {}
     else:
         own = {*_iter_own_moments(scene), *(detailed or ())}
         stories, notes = _tell_news(scene, dict(found), fork or 0, own, full)
@@ -92,13 +89,13 @@ def _iter_own_moments(scene: Scene) -> Iterator[int]:
                 yield scene["messages"][step["msg"]].sent or number
 
 
-def _fold(scene: Scene, deeds: Mapping[int, Deed], numbers: list[int]) -> list[Group]:
-    """Put consecutive steps in one group if different nodes do the same in them. A verdict ends its group."""
+def _fold(scene: Scene, deeds: Mapping[int, Deed], numbers: list[int]) -> list[list[int]]:
+    """Return the steps of each moment. Consecutive ones are in one group if different nodes do the same in them."""
     steps = dict(enumerate(scene["steps"], 1))
-    groups: list[Group] = []
+    groups: list[list[int]] = []
     for previous, number in pairwise([0, *numbers]):
         is_alike = previous in deeds and number in deeds and deeds[previous].alike == deeds[number].alike
-        is_open = is_alike and "verdicts" not in steps[previous]
+        is_open = is_alike and "verdicts" not in steps[previous]  # A verdict ends its group.
         if is_open and all(steps[each]["node"] != steps[number]["node"] for each in groups[-1]):
             groups[-1].append(number)
         else:
@@ -106,7 +103,9 @@ def _fold(scene: Scene, deeds: Mapping[int, Deed], numbers: list[int]) -> list[G
     return groups
 
 
-def _find_excess(scene: Scene, news: Mapping[int, News], groups: list[Group], essential: set[int]) -> dict[int, Group]:
+def _find_excess(
+    scene: Scene, news: Mapping[int, News], groups: list[list[int]], essential: set[int]
+) -> dict[int, list[int]]:
     """Return the groups that the bound leaves out, by their last steps."""
     kinds = [(news[number].kind, index) for index, group in enumerate(groups) for number in group if number in news]
     ends = {*dict(kinds).values(), *dict(reversed(kinds)).values()}
@@ -118,7 +117,7 @@ def _find_excess(scene: Scene, news: Mapping[int, News], groups: list[Group], es
     return {groups[index][-1]: groups[index] for index in optional[:excess]}
 
 
-def _tell(scene: Scene, deeds: Mapping[int, Deed], group: Group, full: Collection[int]) -> str:
+def _tell(scene: Scene, deeds: Mapping[int, Deed], group: list[int], full: Collection[int]) -> str:
     steps = [scene["steps"][number - 1] for number in group]
     if len(steps) == 1:
         return steps[0]["caption"] if group[0] in full else steps[0].get("story", steps[0]["caption"])

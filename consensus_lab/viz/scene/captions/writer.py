@@ -27,6 +27,7 @@ from consensus_lab.viz.scene.captions.facts import (
     Timed,
     list_start_facts,
 )
+from consensus_lab.viz.scene.majorities import list_reported_votes
 from consensus_lab.viz.scene.printing.phrases import get_field_verbs, join_phrases, shorten, spell
 from consensus_lab.viz.scene.printing.printer import MAX_ITEMS
 from consensus_lab.viz.scene.view_model import RunViewModel
@@ -88,6 +89,10 @@ class Writer:
             return f"{trigger}. {self._name} {failure}." + (f" It {self.join(facts)}." if facts else "")
         if not facts:
             return f"{trigger}. {'It had no state to lose' if isinstance(event, Restart) else 'Nothing changes'}."
+        if self._is_brief and (votes := list_reported_votes(self._view_model, self._step)):
+            latest = self._view_model.format_value(votes[-1], "accepted")
+            report = "which report no vote" if votes[-1] is None else f"whose latest vote is {latest}"
+            return f"{self._name} has {spell(len(votes))} promises, {report}. It {self.join(facts)}."
         if self._is_brief and not isinstance(event, Restart):
             return f"{self.join(facts, trigger)}."
         return f"{trigger}. It {self.join(facts)}."
