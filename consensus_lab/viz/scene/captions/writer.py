@@ -28,6 +28,7 @@ from consensus_lab.viz.scene.captions.facts import (
     list_start_facts,
     omit_hidden,
 )
+from consensus_lab.viz.scene.majorities import list_reported_votes
 from consensus_lab.viz.scene.printing.phrases import get_field_verbs, join_phrases, shorten, spell
 from consensus_lab.viz.scene.printing.printer import MAX_ITEMS
 from consensus_lab.viz.scene.view_model import RunViewModel
@@ -97,6 +98,10 @@ class Writer:
         facts = omit_hidden(self._view_model, self._node, facts)
         if not facts:
             return f"{trigger}."
+        if self._is_brief and (votes := list_reported_votes(self._view_model, self._step)):
+            latest = self._view_model.format_value(votes[-1], "accepted")
+            report = "which report no vote" if votes[-1] is None else f"whose latest vote is {latest}"
+            return f"{self._name} has {spell(len(votes))} promises, {report}. It {self.join(facts)}."
         if self._is_brief and not isinstance(event, Restart):
             return f"{self.join(facts, trigger)}."
         return f"{trigger}. It {self.join(facts)}."
