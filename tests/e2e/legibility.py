@@ -9,7 +9,7 @@ from tests.house_style import HOUSE_NOTEBOOKS
 MIN_FONT_SIZE = 11  # pixels
 VIEWPORT_HEIGHT = 1100  # Hit testing needs the whole figure on the screen, clear of the page's header.
 
-FIND_DEFECTS = """async (root, minFontSize) => {
+FIND_DEFECTS = """async (root, [minFontSize, isWindow]) => {
     const SLACK = 1.5, PROBE_SPACING = 4; // pixels
     root.scrollIntoView({ behavior: "instant", block: "center" });
     await document.fonts.ready;
@@ -71,7 +71,9 @@ FIND_DEFECTS = """async (root, minFontSize) => {
             const list = element.closest(scrolling)?.getBoundingClientRect();
             const isAtEdge = list && (top < list.top || bottom > list.bottom);
             const isScrolledAway = isAtEdge && !element.closest("[aria-current]");
-            if (width && !isLeftOut && !isScrolledAway) lines.push(line);
+            const sides = isWindow && element.closest("svg svg") ? getBox(element.closest("svg")) : null;
+            const crossesSide = sides && (left < sides.left || right > sides.right);
+            if (width && !isLeftOut && !isScrolledAway && !crossesSide) lines.push(line);
         }
     }
 
@@ -101,9 +103,12 @@ FIND_DEFECTS = """async (root, minFontSize) => {
 }"""
 
 
-def find_defects(element):
-    """Describe each text in an element that overlaps another, is clipped or covered, is too small, or is missing."""
-    return element.evaluate(FIND_DEFECTS, MIN_FONT_SIZE)
+def find_defects(element, is_window=False):
+    """Describe each text in an element that overlaps another, is clipped or covered, is too small, or is missing.
+
+    If a diagram `is_window` onto a longer one, a text that crosses the window's left or right side is excused.
+    """
+    return element.evaluate(FIND_DEFECTS, [MIN_FONT_SIZE, is_window])
 
 
 def list_pages(*widgets):

@@ -280,7 +280,7 @@ def test_window_follows_the_step_and_can_be_panned(show, axe, width):
     picture, first_note = page.locator(".cl-picture"), page.locator(".step-note[data-step='1']")
     for moment in 1, 2, 1:
         seek(page, moment)
-        assert all(defect.endswith(("is clipped", "is covered")) for defect in find_defects(page.locator(".cl-time")))
+        assert find_defects(page.locator(".cl-time"), is_window=True) == []
         expect(page.locator(".beyond:visible").first).to_contain_text("earlier events")
         frames.append(page.locator(".message-label").all_text_contents())
     assert frames[0] and frames[0] == frames[2] != frames[1]

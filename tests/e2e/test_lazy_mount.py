@@ -74,6 +74,18 @@ def test_first_figure_mounts_before_an_earlier_question(site, page):
     assert page.evaluate("mounted") == ["figure"]
 
 
+def test_experiments_mount_offline_once_the_chapter_has_loaded(site, page):
+    load_page(page, f"{site}/{LONG_CHAPTER}")
+    experiments = page.locator("[data-widget=experiment]").all()
+    count_recordings = "Object.keys(consensusLab).filter(name => name.startsWith('recordings')).length"
+    page.wait_for_function(f"{count_recordings} === {len(experiments)}")
+    page.context.set_offline(True)
+    assert experiments
+    for experiment in experiments:
+        scroll_to_widget(experiment)
+        expect(experiment.get_by_role("slider").first).to_be_visible()
+
+
 @pytest.mark.slow
 def test_link_selects_widget_by_occurrence(book, site, page):
     """Four copies of a figure share a run ID."""

@@ -8,13 +8,16 @@ from PIL import Image
 from playwright.sync_api import expect
 from pypdf import PdfReader
 
-from consensus_lab import System, simulate
-from consensus_lab.protocols import MajorityVote, Paxos, Put, Raft
+from consensus_lab import Message, Node, System, constant, simulate
+from consensus_lab.protocols import MajorityVote, Paxos, Put, Raft, RotatingCoordinator
 from consensus_lab.widgets import Figure, Stage
+from consensus_lab.widgets.payloads import get_main_scene
 from tests.browser import slow
 from tests.captions.protocols import two_phase_commit
+from tests.e2e.editor import wait_for_effects
 
 VOTE = simulate(System(MajorityVote, 3, {0: "red"}))
+ROUNDS = simulate(System(RotatingCoordinator, 3, {0: "red", 1: "blue"}), delay=constant(7), max_events=60)
 MOMENTS = [(0, "Before."), (1, "During."), ("end", "After.")]
 
 
@@ -55,10 +58,22 @@ def test_pdf_has_a_slide_with_real_text_for_each_moment(chromium, tmp_path):
 @pytest.mark.parametrize("view", ["spacetime", "logs", *map(slow, ["cards", "ring", "cluster", "ballots"])])
 def test_smallest_text_on_a_slide_is_16_pixels(chromium, tmp_path, view):
     raft = simulate(System(Raft, 3, {0: Put("x", 1)}, timeouts=None), seed=1, max_events=40)
-    run = simulate(System(Paxos, 3, {0: "red"})) if view in ("cards", "ballots") else raft
+    paxos = simulate(System(Paxos, 3, {0: "red"}))
+    run = {"spacetime": VOTE, "cards": paxos, "ballots": paxos}.get(view, raft)  # A longer diagram would shrink.
     pages = PdfReader(save(Figure(run, view=view, moments=MOMENTS), tmp_path / "run.pdf", theme="dark")).pages
     assert [caption in read_text(page) for page, (_, caption) in zip(pages, MOMENTS, strict=True)] == [True] * 3
     assert round(min(list_font_sizes(pages[-1])), 1) >= 16
+
+
+@pytest.mark.parametrize(("length", "is_whole"), [(30, True), (60, False)])
+def test_slide_shrinks_its_text_before_it_crops(chromium, tmp_path, length, is_whole):
+    figure = Figure(ROUNDS.rewind(length), view="spacetime", moments=MOMENTS)
+    pdf = PdfReader(save(figure, tmp_path / "run.pdf", moment=-1))
+    (page,) = pdf.pages
+    size, text = round(min(list_font_sizes(page)), 1), read_text(page)
+    assert 12 <= size < 16 if is_whole else size == 12
+    assert ("earlier events" in text, text.count("proposes")) == ((False, 2) if is_whole else (True, 0))
+    assert "/StructTreeRoot" in pdf.root_object
 
 
 def test_png_can_leave_out_the_caption_and_grows_to_show_a_whole_diagram(chromium, tmp_path):
@@ -86,10 +101,15 @@ def test_saved_figure_fills_the_window_and_obeys_a_clicker(open_saved, view):
     for key, moment in ("PageDown", 0), ("ArrowRight", 1), ("PageDown", 2), ("PageDown", 2), ("PageUp", 1):
         page.keyboard.press(key)
         expect(page.get_by_label("Timeline")).to_have_value(str(moment))
+    for key, moment in ("ArrowDown", 2), ("ArrowUp", 1):
+        page.keyboard.press(key)
+        expect(page.get_by_label("Timeline")).to_have_value(str(moment))
+    page.get_by_label("Timeline").press("ArrowDown")  # On a slider, down is less.
+    expect(page.get_by_label("Timeline")).to_have_value("0")
     box = page.locator(".cl-fig").bounding_box()
     assert box["width"] > 1_900 and 1_060 < box["y"] + box["height"] <= 1_080
     assert page.locator(".cl-transport").bounding_box()["height"] > 90
-    node = page.locator("[data-at='1'], [data-node='1']").first
+    node = page.locator("[data-node='1']").first
     node.click()
     expect(page.locator(".cl-inspector")).to_be_in_viewport(ratio=1)
     expect(page.locator(".cl-inspector [data-act]")).to_have_count(0)
@@ -97,10 +117,30 @@ def test_saved_figure_fills_the_window_and_obeys_a_clicker(open_saved, view):
 
 def test_saved_stage_obeys_a_clicker_and_offers_no_moves(open_saved):
     page = open_saved(Stage(VOTE))
-    for _ in range(2):
-        page.keyboard.press("PageDown")
+    for key in "PageDown", "ArrowDown":
+        page.keyboard.press(key)
     expect(page.locator(".cl-count b")).to_have_text("2")
     expect(page.get_by_role("tab", name="What if")).to_have_count(0)
+
+
+def test_saved_figure_keeps_its_step_when_it_is_reloaded(open_saved):
+    page = open_saved(Figure(VOTE, moments=[(0, "Before."), (0, "Still before."), ("end", "After.")]))
+    page.reload()
+    expect(page.locator(".cl-next")).to_have_text("Step through")
+    for moment in "012":
+        page.keyboard.press("PageDown")
+        page.reload()
+        expect(page.locator(".cl-next")).not_to_have_text("Step through")
+        expect(page.get_by_label("Timeline")).to_have_value(moment)
+
+
+def test_saved_stage_keeps_its_run_and_its_step_when_it_is_reloaded(open_saved):
+    page = open_saved(Stage({"Vote": VOTE, "Rounds": ROUNDS}))
+    page.get_by_label("Run", exact=True).select_option(label="Rounds")
+    for step in 1, 2:
+        page.get_by_role("button", name="Next event").click()
+        page.reload()
+        expect(page.locator(".cl-count")).to_have_text(f"{step} / 60")
 
 
 def test_frame_takes_keys_only_when_it_has_the_focus(open_saved, tmp_path):
@@ -121,3 +161,68 @@ def test_saved_page_prints_its_picture_its_captions_and_its_title_once(open_save
     text = read_text(paper)
     assert [text.count(words) for words in ("Lunch", "Before.", "During.", "After.", "Replay")] == [1, 1, 1, 1, 0]
     assert "VoteFor" in text
+
+
+def print_text(page):
+    return " ".join(map(read_text, PdfReader(BytesIO(page.pdf())).pages))
+
+
+class Count(Message):
+    number: int
+
+
+class Counter(Node):
+    decides = False
+    seen: int = 0
+
+    def propose(self, value):
+        self.send(1, Count(value))
+
+    def receive(self, sender, message):
+        self.seen = message.number
+        if message.number < 116:
+            self.send(sender, Count(message.number + 1))
+
+
+COUNTING = simulate(System(Counter, 2, {0: 101}))  # 17 events
+
+
+@pytest.mark.parametrize("kind", ["figure", "pair", "stage"])
+def test_paper_has_the_whole_of_a_diagram_that_the_screen_crops(open_saved, kind):
+    runs = {"One": COUNTING, "Other": COUNTING} if kind == "pair" else COUNTING
+    page = open_saved(Stage(runs, step=17) if kind == "stage" else Figure(runs, moments=MOMENTS))
+    page.set_viewport_size({"width": 600, "height": 800})
+    expect(page.locator(".windowed").first).to_be_visible()
+    for _ in range(2):
+        text = print_text(page)
+        assert all(text.count(f"seen {number}") >= 1 + (kind == "pair") for number in range(101, 117))
+    expect(page.locator(".cl-time")).to_have_count(1 + (kind == "pair"))
+
+
+def test_paper_continues_a_long_diagram_on_more_rows_as_far_as_its_step(open_saved):
+    page = open_saved(Figure(ROUNDS, view="spacetime", moments=MOMENTS))
+    window = page.locator(".beyond").all_text_contents()
+    text = print_text(page)
+    wait_for_effects(page)
+    assert page.locator(".beyond").all_text_contents() == window
+    assert "earlier events" in text and all(f"round {number} " in text for number in range(1, 12))
+    page.keyboard.press("PageUp")
+    text = print_text(page)
+    assert "earlier events" not in text and "round 1 " in text
+
+
+def test_bold_caption_on_paper_is_that_of_the_picture(open_saved):
+    page = open_saved(Figure(VOTE, moments=MOMENTS))
+    page.emulate_media(media="print")
+    for _, caption in MOMENTS:
+        page.keyboard.press("PageDown")
+        expect(page.locator("li b:visible")).to_have_text([caption])
+
+
+def test_stage_on_paper_has_the_caption_of_a_step_between_two_key_moments(open_saved):
+    stage = Stage(ROUNDS)
+    stage.step = max(set(range(len(ROUNDS))) - set(dict(get_main_scene(stage.payload["entries"][0])["moments"])))
+    page = open_saved(stage)
+    shown = page.locator(".cl-narration > [aria-live]").text_content()
+    page.emulate_media(media="print")
+    expect(page.locator("li b:visible")).to_have_text([shown])

@@ -101,7 +101,7 @@ def test_link_shows_the_whole_figure_under_its_title_and_the_book_s_name(open_pa
     expect_wheel_to_scroll(page.locator("dialog:modal"))
     page.get_by_role("tab", name="Diagram").click()
     for node in range(2):  # The main picture has scrolled away.
-        page.locator(f"[role=tabpanel] text[data-at='{node}']").click()
+        page.locator(f"[role=tabpanel] text[data-node='{node}']").click()
         expect(page.locator(".cl-inspector")).to_be_in_viewport(ratio=0.99)
         page.keyboard.press("Escape")
 

@@ -97,7 +97,8 @@ def test_click_plays_the_motion_into_any_step_at_once(show):
 
 @pytest.mark.parametrize("view", ["ring", "cards", "spacetime"])
 def test_first_step_has_motion_that_ends_on_its_picture(show, view):
-    page = show(Figure(SPLIT, view=view, moments=MOMENTS, still=0), height=1000)
+    # This clicks the list of steps, which a diagram has only in a window that is 1,000 pixels tall.
+    page = show(Figure(SPLIT, view=view, moments=MOMENTS, still=0), height=1000 if view == "spacetime" else 900)
     text_at_rest = page.locator(".cl-picture").text_content()
     for _ in range(2):
         pictures = [frame["picture"] for frame in list_steps(page).first.evaluate(CLICK_AND_WATCH)]

@@ -1,5 +1,10 @@
 """What `Figure.save` does without a browser. tests/e2e/test_export.py covers the images."""
 
+import errno
+import os
+import sys
+from pathlib import Path
+
 import pytest
 
 from consensus_lab import ProtocolError, System, simulate
@@ -53,8 +58,54 @@ def test_missing_extra_leaves_the_file_alone(figure, tmp_path, monkeypatch, name
 
 @pytest.mark.ci
 def test_missing_browser_leaves_the_file_alone(figure, tmp_path, monkeypatch):
-    monkeypatch.setattr(recording, "find_chromium", lambda playwright: None)
+    monkeypatch.setattr(recording, "BROWSERS", [])
+    monkeypatch.setenv("PLAYWRIGHT_BROWSERS_PATH", str(tmp_path))
     assert_refused(figure, tmp_path / "vote.gif", RuntimeError, "playwright install chromium")
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("version", ["", '[ "$1" = --version ] && exit 0'], ids=["at once", "after --version"])
+def test_browser_that_cannot_start_is_quoted(figure, tmp_path, monkeypatch, version):
+    browser = tmp_path / "chromium"
+    browser.write_text(f"#!/bin/sh\n{version}\necho 'libnss3.so: no such file' >&2\nexit 127\n")
+    browser.chmod(0o755)
+    monkeypatch.setattr(recording, "BROWSERS", [str(browser)])
+    monkeypatch.setenv("PLAYWRIGHT_BROWSERS_PATH", str(tmp_path))
+    assert_refused(figure, tmp_path / "vote.pdf", RuntimeError, r"chromium doesn't; .*\nlibnss3.so: no such file$")
+
+
+def test_jupyterlite_is_told_what_works_there(figure, tmp_path, monkeypatch):
+    monkeypatch.setattr(sys, "platform", "emscripten")
+    assert_refused(figure, tmp_path / "vote.pdf", RuntimeError, r"^(?!.*pip).*JupyterLite.* as \.html")
+
+
+@pytest.mark.parametrize("method", ["save", "to_html"])
+def test_failed_write_leaves_the_old_file(figure, tmp_path, monkeypatch, method):
+    def fill_disk(path, data):
+        path.write_text("half")
+        raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
+
+    path = tmp_path / "vote.html"
+    path.write_text("earlier")
+    monkeypatch.setattr(Path, "write_bytes", fill_disk)
+    with pytest.raises(OSError, match="No space left.*vote.html"):
+        getattr(figure, method)(path)
+    assert path.read_text() == "earlier" and list(tmp_path.iterdir()) == [path]
+
+
+@pytest.mark.parametrize("method", ["save", "to_html"])
+def test_tilde_is_the_home_folder(figure, tmp_path, monkeypatch, method):
+    monkeypatch.setenv("HOME", str(tmp_path))
+    getattr(figure, method)("~/vote.html")
+    assert (tmp_path / "vote.html").is_file()
+
+
+def test_saving_again_keeps_a_link_and_the_permissions(figure, tmp_path):
+    path, link = tmp_path / "vote.html", tmp_path / "link.html"
+    path.touch(0o600)
+    link.symlink_to(path)
+    figure.save(link)
+    assert link.is_symlink() and path.stat().st_size and path.stat().st_mode & 0o777 == 0o600
 
 
 def test_missing_folder_is_reported_before_recording(figure, tmp_path):
