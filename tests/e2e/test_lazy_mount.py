@@ -74,7 +74,8 @@ def test_first_figure_mounts_before_an_earlier_question(site, page):
     assert page.evaluate("mounted") == ["figure"]
 
 
-def test_experiments_mount_offline_once_the_chapter_has_loaded(site, page):
+def test_experiments_mount_offline_once_the_chapter_has_loaded(site, new_page):
+    page = new_page(save_data=False)
     load_page(page, f"{site}/{LONG_CHAPTER}")
     experiments = page.locator("[data-widget=experiment]").all()
     count_recordings = "Object.keys(consensusLab).filter(name => name.startsWith('recordings')).length"

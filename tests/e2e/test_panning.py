@@ -1,4 +1,4 @@
-"""A diagram that is wider than its room: where its window opens, how a reader moves it, and the editor's room for it."""
+"""A wide diagram: where its window opens, how a reader moves it, and the editor's room for it."""
 
 import re
 

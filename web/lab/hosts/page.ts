@@ -98,6 +98,9 @@ function createServices({ scripts = {}, python, sizes, isSaved, isProjected }: S
   return services;
 }
 
+const isSavingData = () =>
+  (navigator as { connection?: { saveData: boolean } }).connection?.saveData;
+
 function whenIdle(callback: () => void) {
   // A slow phone is never idle while a widget plays, and Safari has no idle callbacks.
   if ("requestIdleCallback" in window) requestIdleCallback(callback, { timeout: MAX_IDLE_WAIT_MS });
@@ -109,8 +112,7 @@ function whenIdle(callback: () => void) {
  * so skip this if the reader has asked the browser to save data.
  */
 function warmUp({ request, load }: Services) {
-  const { connection } = navigator as { connection?: { saveData: boolean } };
-  if (!request || location.protocol === "file:" || connection?.saveData) return;
+  if (!request || location.protocol === "file:" || isSavingData()) return;
   const figure = listWidgets().find(({ dataset }) => /^(figure|stage)$/.test(dataset.widget!));
   whenIdle(async () => {
     const python = await load("python").catch(() => null); // The first request will report this.
@@ -244,6 +246,7 @@ export async function start(site: Site = {}) {
   // Fetch the remaining widgets' files now, so that they still mount if the reader goes offline
   // or a new deployment replaces the files. A failure is reported when the widget mounts.
   for (const element of listWidgets()) loadBundle(element).catch(() => {});
+  if (isSavingData()) return; // An experiment's recordings can be a fifth of the page.
   whenIdle(() => {
     for (const element of listWidgets().filter(({ dataset }) => dataset.widget === "experiment"))
       getPayload(element)
