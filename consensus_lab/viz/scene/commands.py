@@ -19,8 +19,10 @@ def collect_commands(run: Run, inherited: Sequence[Value] = ()) -> dict[str, Val
     proposals += [(event.node, event.value) for event in run.events if isinstance(event, Propose)]
     if not inherited and all(type(value) is str for _, value in proposals):
         return {}
-    commands = list(inherited)
-    for node, value in proposals:
-        is_batch = type(value) is tuple and issubclass(run.system.classes[node], Client)
-        commands += value if is_batch else [value]
+    commands = [*inherited, *(command for node, value in proposals for command in split_proposal(run, node, value))]
     return {show(command): command for command in commands}
+
+
+def split_proposal(run: Run, node: int, value: Value) -> Sequence[Value]:
+    """Return the commands in a node's proposal. Only a client's tuple is several."""
+    return value if type(value) is tuple and issubclass(run.system.classes[node], Client) else [value]

@@ -18,6 +18,7 @@ from consensus_lab.model.run import Run
 from consensus_lab.model.values import Value
 from consensus_lab.model.values.snapshots import freeze
 from consensus_lab.protocols.replication.clients import Client
+from consensus_lab.viz.scene.commands import split_proposal
 from consensus_lab.viz.scene.enabled_events import MAX_TOTAL_IN_FLIGHT, find_by_label
 from consensus_lab.widgets.requests.dispatch import Context, Request
 
@@ -55,13 +56,10 @@ def read_unsent(request: Request, run: Run, fork: int) -> list[Value]:
     for step, row in enumerate(rows[fork:], fork + 1):
         match row:
             case ["propose", _time, int(node), data, *_] if step not in manual_steps and node in run.system.nodes:
-                [value] = _decode_values([data], run)
-                later += value if type(value) is tuple and issubclass(run.system.classes[node], Client) else [value]
-    values = later + _decode_values(request["run"].get("unsent"), run)
-    made = {
-        freeze(event.value) for event in (*run.events[fork:], *run.last.list_events()) if isinstance(event, Propose)
-    }
-    return [value for value in values if freeze(value) not in made]
+                later += split_proposal(run, node, *_decode_values([data], run))
+    events = [event for event in (*run.events[fork:], *run.last.list_events()) if isinstance(event, Propose)]
+    made = {freeze(value) for event in events for value in split_proposal(run, event.node, event.value)}
+    return [value for value in later + _decode_values(request["run"].get("unsent"), run) if freeze(value) not in made]
 
 
 def _decode_values(values: object, run: Run) -> list[Value]:

@@ -9,6 +9,7 @@ import pytest
 from consensus_lab import Crash, Message, Node, Partition, Propose, Run, Script, System, never, simulate
 from consensus_lab.protocols import Coordinator, MajorityVote, MultiPaxos, Paxos, Put, Raft
 from consensus_lab.protocols.paxos.synod import Accept, Prepare, Promise
+from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.widgets.requests import parsing
 from consensus_lab.widgets.requests.dispatch import handle_request
@@ -129,6 +130,13 @@ def test_fork_names_the_later_proposals_that_it_does_not_make():
 def test_planned_proposal_is_not_said_to_be_left_out(action):
     run = simulate(System(MajorityVote, 3, {0: "red", 1: "blue"}))
     assert "original" not in fork(run, 1, action, kind="crash", node=2)["ending"]
+
+
+@pytest.mark.parametrize(("node", "is_sent"), [(2, True), (3, False)])
+def test_clients_commands_are_left_out_only_if_it_never_proposes_them(node, is_sent):
+    run = simulate(System([Raft] * 3 + [Client], proposals={3: (Put("x", 1), Put("y", 2))}), until=1)
+    ending = fork(run, 0, kind="crash", node=node)["ending"]
+    assert ("original" not in ending) if is_sent else ("later commands, x=1 and y=2, aren’t sent here." in ending)
 
 
 def test_coordinator_is_seen_to_ignore_a_second_proposal():

@@ -76,7 +76,9 @@ def select_facts(view_model: RunViewModel, step: int, facts: list[Fact]) -> list
                 return isinstance(fact, Stopped) or (isinstance(fact, Decided) and not is_server)
 
     story = [*(Predicate("counts", TALLIES[name]) for name in tallies[:1]), *filter(is_told, facts)]
-    if "current_term" in changed and "voted_for" not in changed and fields.get("voted_for") is not None:
+    if changed & {"current_term", "voted_for"} == {"current_term"} and fields.get("voted_for") != defaults.get(
+        "voted_for"
+    ):
         # It votes as it did in the term before, which leaves the field as it is.
         vote = view_model.format_value(fields["voted_for"], "voted_for", view_model.system.classes[event.node])
         story = [fact for fact in story if not is_reply(fact, sender)] + [Predicate("votes for", vote)]

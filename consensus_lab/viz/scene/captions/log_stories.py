@@ -32,7 +32,9 @@ def tell_logs(
     servers = list_servers(view_model)
     asked: dict[Hashable, Value] = {}  # the command of each request so far, by its sender and serial number
     for step, event in enumerate(view_model.run.events, 1):
-        requests = (message for _, message in view_model.run.reaction(step).sent if "command" in message._fields)
+        requests: Iterator[Value] = (
+            message for _, message in view_model.run.reaction(step).sent if "command" in message._fields
+        )
         asked |= {(event.node, freeze(getattr(each, "serial", None))): each.command for each in requests}
         is_election = event.node in servers and is_elected(view_model, step, event.node)
         is_milestone = isinstance(event, (Deliver, Timeout)) and (is_election or step in commits)

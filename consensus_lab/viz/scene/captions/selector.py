@@ -44,7 +44,7 @@ def choose_moments(
         stories, notes = _tell_news(scene, dict(found), fork or 0, own, full)
     moments = []
     for since, number in pairwise([0, *sorted({0, *stories, len(steps)})]):
-        story = stories.get(number)
+        story = stories.get(number) if number < len(steps) or detailed is None or number in full else None
         caption = narrate_moment(
             scene, since, number, is_brief=number not in full, is_news=story is not None, story=story
         )

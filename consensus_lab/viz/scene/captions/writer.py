@@ -6,7 +6,7 @@ picture: "B hears Prepare 1A from A, sets promised to 1A, and replies with Promi
 """
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 from typing import NamedTuple
 
@@ -114,7 +114,7 @@ class Writer:
             case _:
                 return view_model.describe_event(view_model.run.events[self._step - 1])
 
-    def tell_deed(self, facts: list[Fact]) -> Deed:
+    def tell_deed(self, facts: Sequence[Fact]) -> Deed:
         """Tell a delivery or a timeout, and then the facts, for a plural subject."""
         trigger, source = "time out", ""
         if isinstance(self._event, Deliver):
