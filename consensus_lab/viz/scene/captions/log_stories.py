@@ -30,12 +30,10 @@ def tell_logs(
     """
     appends, commits, discards, writes = _follow_entries(changes)
     servers = list_servers(view_model)
-    asked: dict[Hashable, Value] = {}  # the command of each request so far, by its sender and serial number
+    asked: dict[Hashable, Value] = {}  # the command in the latest message, if any, by its sender and serial number
     for step, event in enumerate(view_model.run.events, 1):
-        requests: Iterator[Value] = (
-            message for _, message in view_model.run.reaction(step).sent if "command" in message._fields
-        )
-        asked |= {(event.node, freeze(getattr(each, "serial", None))): each.command for each in requests}
+        for _, message in view_model.run.reaction(step).sent:
+            asked[event.node, freeze(getattr(message, "serial", None))] = getattr(message, "command", None)
         is_election = event.node in servers and is_elected(view_model, step, event.node)
         is_milestone = isinstance(event, (Deliver, Timeout)) and (is_election or step in commits)
         is_discard = isinstance(event, Deliver) and step in discards
