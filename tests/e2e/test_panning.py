@@ -43,6 +43,16 @@ def test_buttons_move_the_window_to_each_end(show, axe, width):
     expect(page.get_by_role("button", name="later events")).to_have_text("→")
 
 
+def test_double_click_on_a_button_moves_the_window_twice(show):
+    page = show(draw(LONG), width=390)
+    places = []
+    for count in 1, 2, 1:
+        wait_for_effects(page)
+        places.append(page.locator(".cl-picture").evaluate(READ_SCROLL))
+        page.locator("[data-pan='-1']").click(click_count=count, delay=100)
+    assert places[1] - places[2] == pytest.approx(2 * (places[0] - places[1]), abs=2)
+
+
 def test_mouse_drags_the_window_and_still_clicks(show):
     page = show(draw(LONG))
     picture, label = page.locator(".cl-picture"), page.locator(".message-label:not(.cut)").first

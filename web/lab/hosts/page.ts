@@ -240,8 +240,8 @@ export async function start(site: Site = {}) {
   const [navigation] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
   const isReturning = /reload|back_forward/.test(navigation?.type);
   await links.follow(mount, { isReturning });
-  await mountLazily(listWidgets(), mount);
   if (site.isProjected) keepStep((await mount(listWidgets()[0]))?.handle, isReturning);
+  await mountLazily(listWidgets(), mount);
   document.dispatchEvent(new Event("window-drawn"));
   // Fetch the remaining widgets' files now, so that they still mount if the reader goes offline
   // or a new deployment replaces the files. A failure is reported when the widget mounts.

@@ -145,6 +145,7 @@ export function Picture(props: Props) {
   function handleClick(event: MouseEvent) {
     if (!wasDragged.current) activate(event, pressed.current ?? toTarget(event.target));
     pressed.current = null;
+    wasDragged.current = false;
   }
   function handleKey(event: KeyboardEvent) {
     const isOnGlyph = event.target instanceof SVGElement;

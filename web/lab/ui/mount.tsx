@@ -27,7 +27,7 @@ export interface Handle {
   pause(): void;
   /** In a figure, return to the run that it opened with. */
   reset?(): void;
-  /** Return the query of a link to what is on screen, or null if the reader hasn't moved it. */
+  /** Return the query of a link to what is on screen, or null for a figure that is at rest. */
   createQuery(): Promise<URLSearchParams | null>;
   /** Return false to have the host say that the link's target is gone. */
   openLink(query: URLSearchParams): void | false;

@@ -264,8 +264,8 @@ function drawEdge({ ruler }: Context, { left, right, axis }: Layout, side: -1 | 
   const transform = `${translate(x, MARGIN)}scale(${-side} 1)`;
   const frame = svg("rect", attrs({ height: 22, rx: 11 }));
   const label = svg("text", attrs({ x: 8, y: 15 }));
-  const button = svg("g.beyond", attrs({ role: "button", tabindex: 0, "data-pan": side }));
-  button.append(frame, label);
+  const attributes = { role: "button", tabindex: 0, name: `pan ${side}`, "data-pan": side };
+  const button = svg("g.beyond", attrs(attributes), frame, label);
   const el = svg(
     "g.window-edge",
     svg("linearGradient", attrs({ id }), stop(0), stop(1)),
