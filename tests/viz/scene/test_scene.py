@@ -60,7 +60,7 @@ def test_crash_caption_never_denies_a_message_in_flight():
 
 def test_split_vote_caption():
     captions = list_captions(simulate(System(MajorityVote, 2, {0: "red", 1: "blue"}), seed=1))
-    assert captions[-1].endswith("Nothing more can happen, and nobody has decided.")
+    assert captions[-1].endswith("No value has a majority, nothing more can happen, and nobody has decided.")
 
 
 def find_late_vote_run():

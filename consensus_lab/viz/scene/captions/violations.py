@@ -28,7 +28,15 @@ def _tell_deadlock(view_model: RunViewModel, step: int) -> str:
     waiting = Termination().undecided(view_model.run.configurations[step])
     names = join_phrases(view_model.names[node] for node in waiting)
     outcome = f"{names} {'has' if len(waiting) == 1 else 'have'} not decided"
-    return f"Nothing more can happen, and {'nobody has decided' if len(waiting) == view_model.system.n else outcome}."
+    cause = "No value has a majority, nothing" if _is_split_vote(view_model, step) else "Nothing"
+    return f"{cause} more can happen, and {'nobody has decided' if len(waiting) == view_model.system.n else outcome}."
+
+
+def _is_split_vote(view_model: RunViewModel, step: int) -> bool:
+    """Return whether nodes have voted, nobody has decided, and no value has had a majority of the votes."""
+    counts = view_model.count_votes(step)
+    has_decision = bool(view_model.run.configurations[step].decisions)
+    return bool(counts) and max(counts) <= view_model.system.n // 2 and not has_decision
 
 
 def _tell_termination(view_model: RunViewModel, step: int) -> Iterator[tuple[int, str]]:
