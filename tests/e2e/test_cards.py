@@ -4,6 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from consensus_book.chapters.paxos import ManyBallots
+from consensus_book.widgets import ChapterFigure
 from consensus_lab import Message, Node, Partition, Propose, Run, Script, System, simulate
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.paxos import Accept
@@ -79,9 +80,12 @@ def test_slow_message_waits(auction):
     assert not page.locator(".route[data-slot='1'] .ahead").get_attribute("d")
 
 
-def test_ignored_message_stops_at_the_field_that_it_failed(auction):
-    page = auction(2)
-    assert read(page, ".msg") == read(page, ".msg.stopped") == ["Bid amount 1 color red ignored"]
+@pytest.mark.parametrize(("figure", "state", "note"), [(ChapterFigure, "stopped", " ignored"), (Figure, "idle", "")])
+def test_message_without_effect_marks_the_field_that_it_failed(show, figure, state, note):
+    page = show(figure(LATE_BID, moments=MOMENTS, still=2))
+    page.locator(".cl-cards").wait_for()
+    seek(page, 2)
+    assert read(page, ".msg") == read(page, f".msg.{state}") == [f"Bid amount 1 color red{note}"]
     assert read(page, ".field.read") == ["highest 2"] and not read(page, ".field.changed")
 
 
