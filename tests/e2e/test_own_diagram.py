@@ -137,6 +137,7 @@ def test_timeline_has_room_for_every_field_of_every_node(show):
     run = simulate(System(Waiter, 9, {A: "soup"}))
     page = show(Figure(run, view="timeline", fields=["level", "queue"]), width=390)
     expect(page.locator(".cl-time .field")).to_have_count(10)
+    expect(page.locator(".cl-time .field").first).to_have_text("level now0")
     assert find_defects(page.locator(".cl-time")) == []
 
 

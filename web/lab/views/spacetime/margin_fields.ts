@@ -6,7 +6,7 @@ import { classes } from "../../shared/values.ts";
 import { drawChips } from "../chips.ts";
 import { isFieldNamed } from "../nodes.ts";
 import { attrs, g, svg, translate } from "../svg.ts";
-import type { Display } from "../view.ts";
+import type { Context, Display } from "../view.ts";
 import type { Viewport } from "./coordinates.ts";
 
 const ROLE_FIELDS = ["role", "is_leader"];
@@ -21,26 +21,26 @@ export const listRoles = ({ roles }: Display, node: number): FieldRow[] =>
   roles?.[node] ? [{ name: "", chips: [{ word: roles[node] }] }] : [];
 
 /** Return a node's role and fields. A crashed node has no role, and any node may take one over. */
-export function listFields(display: Display, node: number, state: NodeState) {
-  const { fields } = display;
-  const rows = listRoles(display, node);
+export function listFields(context: Context, node: number, state: NodeState) {
+  const { run, fields } = context;
+  const rows = listRoles(context, node);
   const values = new Map(state.fields);
   const roleFields = ROLE_FIELDS.filter((name) => fields?.some((names) => names?.includes(name)));
   for (const name of new Set([...(fields?.[node] ?? []), ...roleFields])) {
     if (state.state === "crashed" && roleFields.includes(name)) continue;
     const value = values.get(name);
     if (!value || isBlank(value)) continue;
-    const chips = formatField(name, value);
+    const chips = formatField(name, value, run.isLiteral);
     if (chips.length) rows.push({ name, chips });
   }
   return rows;
 }
 
-/** A role speaks for itself, so it has no label. */
-function formatField(name: string, value: Chips): Chips {
+/** A role needs no label. Where no text explains the margin, its values could pass for initial ones. */
+function formatField(name: string, value: Chips, saysNow: boolean): Chips {
   if (name === "role") return [{ word: chipsText(value) }];
   if (name === "is_leader") return chipsText(value) === "True" ? [{ word: "leader" }] : [];
-  return [{ word: name }, ...value];
+  return [{ word: saysNow ? `${name} now` : name }, ...value];
 }
 
 /** Draw the rows under a node's name. */

@@ -16,6 +16,7 @@ import { measureNote } from "./lines.ts";
 import { measureMark } from "./marks.ts";
 import { Placer, type Stroke } from "./placement.ts";
 import { listNotePlaces } from "./places.ts";
+import { interpolateDisplayTime } from "./time_axis.ts";
 import { quote } from "./wording.ts";
 
 /** The margins before and after a run are scaled with it, if its display time is out of this range. */
@@ -56,7 +57,10 @@ export function traceArrows(
   const length = toX(run.displayEnd);
   const traveling = run.messages.filter(({ from, to }) => from !== to);
   const delivered = traveling.filter(({ fate }) => fate === "deliver");
-  const trip = findMedian(delivered.map(({ sent, end }) => xs[end!] - xs[sent])) ?? length / 8;
+  const times = run.simulatedTimes;
+  const findTrip = (places: number[]) =>
+    findMedian(delivered.map(({ sent, end }) => places[end!] - places[sent]));
+  const trip = { width: findTrip(xs) ?? length / 8, time: findTrip(times) ?? Infinity };
   const crashes = run.names.map((_, node) => findFinalCrash(run, node));
   // Steps at one time share a place, where the largest mark covers the others.
   const places = groupBy([...run.steps.keys()], (i) => `${run.steps[i].node} ${xs[i + 1]}`);
@@ -74,7 +78,10 @@ export function traceArrows(
   function traceLoss(message: Message, others: Stroke[]) {
     const x = xs[message.sent];
     const earliest = xs[message.end ?? crashes[message.to] ?? run.stepCount];
-    const ideal = message.end === null ? Math.max(x + trip, earliest) : earliest;
+    const due = times[message.sent] + trip.time;
+    const dueX =
+      due <= times[run.stepCount] ? toX(interpolateDisplayTime(run, due)) : x + trip.width;
+    const ideal = message.end === null ? Math.max(dueX, earliest) : earliest;
     const strokes = SHIFTS.map((shift) =>
       traceArrow(
         run,

@@ -56,7 +56,7 @@ function listRoundTimes(start: number, end: number) {
 }
 
 /** Convert a simulated time, in proportion between the steps before and after it. */
-function interpolateDisplayTime(run: Run, time: number) {
+export function interpolateDisplayTime(run: Run, time: number) {
   if (run.horizon !== undefined) return time;
   const k = Math.min(bisect(run.simulatedTimes, time - EPSILON) + 1, run.stepCount); // the first step at or after it
   if (k === 0 || run.simulatedTimes[k] <= time) return run.displayTimes[k];
