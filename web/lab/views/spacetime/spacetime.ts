@@ -51,6 +51,8 @@ export class SpacetimeView implements View {
   readonly #context: Context;
   readonly #layout: Layout;
   readonly #lookahead: number;
+  /** By step, how far its note extends to its right. */
+  readonly #reaches: Map<number, number>;
   readonly #findItems: (first: number, last: number) => Item[];
   /** These slide with the window. */
   readonly #layers = { lifelines: g(), timers: g(), arrows: g(), marks: g(), labels: g() };
@@ -80,8 +82,13 @@ export class SpacetimeView implements View {
     this.stride = Math.max(right - left - OVERLAP, (right - left) / 2);
     // Leave room for the notes of the current step.
     const notes = layout.labels.filter(({ messages, step }) => step && !messages.length);
-    const reach = notes.map(({ box, step }) => box.x + box.width / 2 - layout.xs[step]);
-    this.#lookahead = reach.reduce((a, b) => Math.max(a, b), scheme.lookahead);
+    this.#reaches = new Map(
+      notes.map(({ box, step }) => [step, box.x + box.width / 2 - layout.xs[step]]),
+    );
+    this.#lookahead = [...this.#reaches.values()].reduce(
+      (a, b) => Math.max(a, b),
+      scheme.lookahead,
+    );
     this.#findItems = createSpanIndex(scheme.listItems(context, layout), context.run.stepCount);
     this.#veil = svg("rect.veil", attrs({ y: MARGIN, width, height: height - MARGIN }));
     this.#cursor = g(
@@ -112,9 +119,12 @@ export class SpacetimeView implements View {
     const { isDetailed } = this.#context;
     const half = (right - left) / 2;
     const ahead = isDetailed ? half : Math.min(this.#lookahead, half);
-    // A stop may be far past its step, as at the end of a run, and the step must stay in view.
+    // A stop may be far past its step, as at the end of a run, and the step and its note must stay in view.
     const { stops } = this.#context.timing;
-    const getEnd = ({ k, u }: Stop) => Math.min(toX(u) + ahead, xs[k] + half);
+    const getEnd = ({ k, u }: Stop) => {
+      const noteEnd = xs[k] + Math.min(this.#reaches.get(k) ?? 0, 2 * (half - FADE));
+      return Math.max(Math.min(toX(u) + ahead, xs[k] + half), noteEnd);
+    };
     const from = stops.findLast((stop) => stop.u <= u) ?? stops[0];
     const to = stops.find((stop) => stop.u > u) ?? from;
     const fraction = (toX(u) - toX(from.u)) / (toX(to.u) - toX(from.u) || Infinity);
