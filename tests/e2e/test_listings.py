@@ -256,7 +256,7 @@ def test_suggestion_has_the_same_short_caption_on_a_phone_and_a_laptop(site, new
         page = new_page(width=width, height=800, reduced_motion="reduce")
         load_page(page, f"{site}/book/04_paxos.html")
         editor = open_editor(page, "Paxos", LISTINGS["Paxos"].suggestions[0].question)
-        expect(editor.locator(".cl-narration")).to_contain_text("hears", use_inner_text=True)
+        expect(editor.locator(".cl-narration")).to_contain_text("A has two promises", use_inner_text=True)
         captions.append(editor.locator(".cl-narration").inner_text().split())
     assert captions[0] == captions[1]
 
