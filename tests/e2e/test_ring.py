@@ -97,7 +97,7 @@ def test_frame_is_the_same_in_both_directions(vote):
     page, frames = vote(0), []
     for position in (1.5, 4, 1.5):
         seek(page, position)
-        frames.append(page.locator(".cl-ring").screenshot())
+        frames.append(page.locator(".cl-ring").evaluate("svg => svg.outerHTML"))
     assert frames[0] == frames[2] != frames[1]
 
 
