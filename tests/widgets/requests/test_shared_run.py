@@ -40,7 +40,9 @@ def patch_run(changes, part="system"):
 @settings(max_examples=12, deadline=None)
 @given(runs(longest=10))
 def test_open_run_round_trips(run):
-    assert open_run(json.loads(run.to_json()), Coin)["scene"] == build_scene(run)
+    data = json.loads(run.to_json())
+    assert open_run(data, Coin)["scene"] == build_scene(run, literal=False)
+    assert open_run(data | {"literal": True}, Coin)["scene"] == build_scene(run)
 
 
 def test_open_run_preserves_manual_steps():

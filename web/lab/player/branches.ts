@@ -77,7 +77,8 @@ export function inheritChoices(seeds: Scene[][], run: RunJson): RunJson {
   if (!recorded?.system || !run.system) return run;
   const system = { ...run.system };
   for (const name of BUDGETS) if (recorded.system[name] === null) system[name] = null;
-  return { ...run, system, commands: run.commands ?? recorded.commands };
+  const style = recorded.literal && { literal: true, fields: recorded.fields };
+  return { ...run, ...style, system, commands: run.commands ?? recorded.commands };
 }
 
 /**

@@ -125,7 +125,7 @@ def _iter_results(view_model: RunViewModel, step: int, node: int, changed: dict[
     known = len(view_model.get_state(step - 1, node).decisions) if step else 0
     yield from map(Decided, state.decisions[known:])
     run = view_model.run
-    envelopes = (run.reaction(step) if step else run.list_starts()[node]).envelopes
+    envelopes = (run.reaction(step) if step else run.start_reaction(node)).envelopes
     if sent := tuple((each.receiver, each.message) for each in envelopes if each.sender == node != each.receiver):
         yield Sent(sent)
 
