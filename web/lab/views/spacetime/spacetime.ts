@@ -221,7 +221,7 @@ export class SpacetimeView implements View {
     if (hasAxis !== this.#axis.hasChildNodes())
       setChildren(this.#axis, hasAxis ? drawAxis(layout) : []);
     this.#names.forEach((name, node) =>
-      name.setAttribute("aria-label", describeNode(run.names[node], run.states[k][node], [])),
+      updateAttribute(name, "aria-label", describeNode(run.names[node], run.states[k][node], [])),
     );
     this.#ticks = hasAxis ? drawTicks(viewport, this.#ticks) : new Map();
     const labels = [...this.#ticks.values()];
