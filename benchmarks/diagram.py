@@ -56,6 +56,14 @@ def build_figures() -> dict[str, Figure]:
     return figures
 
 
+def write_widgets(folder: Path, clone: Path) -> None:
+    """Write a page with a clone's library and its styles. The book's styles are left out, since they add time."""
+    write_page(folder)
+    bundles = clone / "consensus_lab" / "widgets" / "bundles"
+    shutil.copy(bundles / "library.js", folder)
+    (folder / "widgets.css").write_bytes((bundles / "fonts.css").read_bytes() + (bundles / "library.css").read_bytes())
+
+
 def measure(browser: Browser, folder: Path, figure: Figure) -> tuple[float, float]:
     """Return the times to draw a figure in a new page, and then to scrub through it."""
     with browser.new_page(viewport={"width": 1000, "height": 800}) as page:
@@ -72,14 +80,8 @@ def main() -> None:
     with sync_playwright() as playwright, TemporaryDirectory() as ours, TemporaryDirectory() as theirs:
         browser = playwright.chromium.launch(executable_path=find_chromium(playwright), args=CHROMIUM_FLAGS)
         folders = [Path(ours), Path(theirs)] if other else [Path(ours)]
-        for folder in folders:
-            write_page(folder)
-        if other:
-            bundles = other / "consensus_lab" / "widgets" / "bundles"
-            shutil.copy(bundles / "library.js", theirs)
-            Path(theirs, "widgets.css").write_bytes(
-                (bundles / "fonts.css").read_bytes() + (bundles / "library.css").read_bytes()
-            )
+        for folder, clone in zip(folders, (Path(__file__).parents[1], other)):
+            write_widgets(folder, clone)
         for description, figure in build_figures().items():
             samples = [[measure(browser, folder, figure) for folder in folders] for _ in range(REPEATS)]
             for index, action in enumerate(("draw", "scrub")):
