@@ -44,7 +44,8 @@ False
 >>> agreement.run.decisions
 {0: 'red', 1: 'blue'}
 
-A property of your own is a condition on the state of all the nodes. ``c[0]`` is the first of them:
+A property of your own is a condition on the state of all the nodes. ``c[0]`` is the first of them. Passing
+``properties`` replaces the three defaults:
 
 >>> at_most_twice = always(lambda c: all(node.heard <= 2 for node in c), name="at most twice")
 >>> bool(explore(system, properties=[at_most_twice]).results)
@@ -57,7 +58,8 @@ A search tries only what its `System` allows:
 - ``crashes=1`` lets a node crash, which resets the fields that its class doesn't list as ``durable``.
 - ``network="lossy"`` lets messages be lost, or delivered twice.
 
-If your protocol isn't meant to decide, set ``decides = False`` in its class.
+If your protocol isn't meant to decide, set ``decides = False`` in its class. If it may decide a value that nobody
+proposed, pass ``properties=[Agreement(), Validity(also=["abort"]), Termination()]``.
 
 Most programs need only these twelve names. Each has its own help, as in ``help(Node)``. The last two are in
 `consensus_lab.widgets`.
