@@ -6,7 +6,7 @@ Run with ``python -m benchmarks.stage [--book _build/html]``. The Pyodide measur
 import argparse
 import json
 from pathlib import Path
-from statistics import median
+from statistics import median, quantiles
 from tempfile import TemporaryDirectory
 
 from playwright.sync_api import sync_playwright
@@ -67,7 +67,8 @@ def measure_rendering(browser, url):
         browser.start_tracing(page=page, categories=["devtools.timeline"])
         page.wait_for_timeout(1000)
         events = json.loads(browser.stop_tracing())["traceEvents"]
-        return median(event["tdur"] for event in events if event["name"] == "FireAnimationFrame" and "tdur" in event)
+        times = [event["tdur"] for event in events if event["name"] == "FireAnimationFrame" and "tdur" in event]
+        return quantiles(times, n=10)[-1]  # Over half of the callbacks may draw nothing, so the median can't be used.
 
     yield "step in 1,000 events / step in 100 events (target: < 3)", time_steps(1000, 500) / time_steps(100, 5)
     system = System([Raft] * 5 + [Client], proposals={5: tuple(Put("x", i) for i in range(40))}, timeouts=None)
