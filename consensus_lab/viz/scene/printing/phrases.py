@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 from unicodedata import bidirectional
 
-from consensus_lab.model.values.text import join_words
+from consensus_lab.model.values.text import escape_controls, join_words
 
 FIRST_STRONG_ISOLATE = "\u2068"
 POP_DIRECTIONAL_ISOLATE = "\u2069"
@@ -53,12 +53,12 @@ def format_float(number: float) -> str:
 
 
 def shorten_output(output: str) -> list[str]:
-    r"""Return the first lines of what a step printed, without blank ones. An ellipsis marks a cut.
+    r"""Return the first lines of what a step printed, without blank ones, and escaped. An ellipsis marks a cut.
 
     >>> shorten_output("one\n\n  two\nthree\nfour\n")
     ['one', 'two', 'three…']
     """
-    lines = [" ".join(line.split()) for line in output.splitlines() if line.strip()]
+    lines = [escape_controls(" ".join(line.split())) for line in output.splitlines() if line.strip()]
     text = "\n".join(lines[:MAX_OUTPUT_LINES])
     if len(lines) > MAX_OUTPUT_LINES:
         text += "…"
