@@ -1,5 +1,7 @@
 """Tests for the diagram and the timeline of a user's protocol."""
 
+from math import dist
+
 import pytest
 from playwright.sync_api import expect
 
@@ -14,6 +16,10 @@ VIEWS = ["spacetime", "timeline"]
 
 class Ask(Message):
     route: list[NodeId]
+
+
+class Data(Message):
+    size: int
 
 
 class Waiter(Node):
@@ -50,6 +56,21 @@ class Decider(Waiter):
         self.decide("salad")
 
 
+class Ticker(Waiter):
+    def start(self):
+        self.set_timer("tick", after=0.9)
+
+    def timeout(self, name):
+        print("tock")
+
+
+class Crowd(Waiter):
+    def start(self):
+        for node in self.nodes:
+            if node != self.id:
+                self.send(node, Ask([self.id, node]))
+
+
 def ask(protocol=Waiter, **options):
     return simulate(System(protocol, 3, {A: "soup"}), **{"delay": constant(1)} | options)
 
@@ -66,13 +87,37 @@ def test_notes_have_brackets_and_a_field_that_one_node_starts_with_is_at_all(sho
 
 
 @pytest.mark.parametrize("view", VIEWS)
-def test_printed_words_are_text_at_their_event_in_place_of_its_name(show, view):
+def test_printed_words_are_text_at_their_event_and_replace_nothing(show, view):
     page = show(Figure(ask(Talker), view=view, fields=[]))
     for moment, texts in (0, []), (1, ["<b>asks</b> around"]), (0, []), (1, ["<b>asks</b> around"]):
         seek(page, moment)
         expect(page.locator(".step-note .printed")).to_have_text(texts)
-        expect(page.locator(".cl-time")).not_to_contain_text("proposes")
+        expect(page.locator(".cl-time").get_by_text("proposes")).to_have_count(moment)
     assert find_defects(page.locator(".cl-time")) == []
+
+
+def test_timeline_names_a_timer_at_its_own_step_only(show):
+    moments = [("start", "A asks."), ("B times out", "B ticks."), ("A -> C", "C is asked.", ["A", "B", "C"])]
+    page = show(Figure(ask(Ticker), view="timeline", moments=moments))
+    for moment, texts in (1, ["timeouttick"]), (2, []), (1, ["timeouttick"]):
+        seek(page, moment)
+        expect(page.locator(".focus-label .event")).to_have_text(texts)
+
+
+@pytest.mark.parametrize("width", [900, 390])
+def test_timeline_leaves_out_the_labels_that_have_no_room(show, width):
+    page = show(Figure(simulate(System(Crowd, 6)), view="timeline", still=0), width=width)
+    expect(page.locator(".focus-label").first).to_be_visible()
+    assert find_defects(page.locator(".cl-time")) == []
+
+
+def test_message_has_its_field_names_every_time(show):
+    class Resend(Waiter):
+        def propose(self, value):
+            self.send(B, Data(1))
+            self.send(C, Data(2))
+
+    expect(show(Figure(ask(Resend))).locator(".message-label")).to_have_text(["Data size=1", "Data size=2"])
 
 
 @pytest.mark.parametrize("view", VIEWS)
@@ -150,3 +195,18 @@ def test_wire_passes_under_no_third_card(show):
         return new DOMPoint(x, y).matrixTransform(wire.getScreenCTM()).y;
     }""")
     assert not card["y"] <= middle <= card["y"] + card["height"]
+
+
+def test_ring_of_eight_has_each_pill_by_its_own_link(show):
+    class Relay(Waiter):
+        def start(self):
+            self.send((self.id + 1) % 8, Data(self.id))
+
+    page = show(Figure(simulate(System(Relay, 8)), moments=[("start", "All send.", None)]))
+    pills = page.locator(".as-pill:visible")
+    expect(pills).to_have_count(8)
+    nodes = [find_center(page.locator(f"[data-node='{node}'] circle").first) for node in range(8)]
+    links = [((x + nodes[(i + 1) % 8][0]) / 2, (y + nodes[(i + 1) % 8][1]) / 2) for i, (x, y) in enumerate(nodes)]
+    for pill in pills.all():
+        center = find_center(pill)
+        assert min(range(8), key=lambda sender: dist(center, links[sender])) == int(pill.text_content()[-1])
