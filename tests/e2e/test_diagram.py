@@ -84,14 +84,14 @@ def test_majority_is_marked_once_it_forms_and_labeled_while_it_is_news(show):
     expect(members).to_have_count(2)
 
 
-def test_phases_are_equally_wide_and_the_axis_follows(show):
+def test_phases_are_as_wide_as_they_are_long(show):
     system = System(RotatingCoordinator, 3, PROPOSALS)
     run = simulate(system, delay=constant(1), after=simulate(system, delay=constant(7), until=10))
     phases = [("A proposes", "A round = 3", "slow"), ("A round = 3", "end", "fast")]
     page = show(ChapterFigure(run, view="spacetime", phases=phases, moments=[("end", "They decide.")]))
     expect(page.locator(".phase")).to_have_text(["slow", "fast"])
     slow, fast = (band.bounding_box() for band in page.locator(".phase rect").all())
-    assert slow["width"] == pytest.approx(fast["width"], abs=1)
+    assert slow["width"] / fast["width"] == pytest.approx(10 / 4, rel=0.02)
     assert page.locator(".tick").all_text_contents()[:7] == ["0", "2", "4", "6", "8", "10", "12"]
     ten = page.locator(".tick", has_text="10").bounding_box()
     assert ten["x"] + ten["width"] / 2 == pytest.approx(fast["x"], abs=3)
@@ -193,10 +193,9 @@ def test_only_a_simulation_has_times_and_they_are_one_tap_away(show):
     assert tick["x"] + tick["width"] / 2 == pytest.approx(mark["x"] + mark["width"] / 2, abs=1)
 
 
-def test_explicit_focus_keeps_the_cards_and_narrows_only_its_own_moment_of_a_diagram(show):
+def test_explicit_focus_narrows_only_its_own_moment_of_a_diagram(show):
     moments = [(1, "Sent.", ["Commit", "B: waits"]), (3, "Done.")]
-    expect(show(**build_overtaking(moments=moments)).locator(".cl-cards")).to_be_visible()
-    page = show(**build_overtaking(moments=moments, view="spacetime"))
+    page = show(**build_overtaking(moments=moments))
     for moment, texts in (0, ["Commit", "waits"]), (1, ["Data size=7", "Commit"]), (0, ["Commit", "waits"]):
         seek(page, moment)
         expect(page.locator(".message-label, .focus-label")).to_have_text(texts)
@@ -216,9 +215,15 @@ def test_stage_explore_and_a_fork_of_a_chapter_s_diagram_have_labels(show):
     expect(page.locator(".cl-fig .message-label")).to_have_count(2)
 
 
-def test_partition_is_bracketed(show):
-    run = simulate(System(Copy, 3), faults=[Partition(1, 9, [{A, B}, {C}]), (2, Propose(A, 7))])
-    expect(show(Figure(run)).locator(".phase")).to_have_text(["C cut off"])
+@pytest.mark.parametrize("view", ["spacetime", "timeline"])
+def test_partitions_are_bracketed_beside_phases_even_if_nothing_happens_in_them(show, view):
+    faults = [Partition(0.5, 0.8, [{A}, {B, C}]), Partition(1, 9, [{A, B}, {C}]), (2, Propose(A, 7))]
+    run = simulate(System(Copy, 3), faults=[*faults, Partition(50, 60, [{B}, {A, C}])])
+    for phases in [], [("start", "end", "copying")]:
+        page = show(Figure(run, view=view, phases=phases))
+        labels = [label for *_, label in phases]
+        expect(page.locator(".phase")).to_have_text([*labels, re.compile("A ?cut off"), "C cut off"])
+        assert find_defects(page.locator(".cl-time")) == []
 
 
 def test_message_in_flight_stops_just_short_of_its_receiver(show):
@@ -332,14 +337,32 @@ def test_observer_follows_the_narration_and_the_keyboard(show, axe, width):
     expect(view).to_be_visible()
 
 
-def test_runs_with_one_time_limit_share_an_axis(show):
-    def read_ticks(delay):
-        run = simulate(System(MajorityVote, 3, {0: "red"}), delay=constant(delay), until=12)
-        ticks = show(ChapterFigure(run, view="spacetime", moments=[("end", "It ends.")])).locator(".tick").all()
-        return [(tick.text_content(), tick.get_attribute("x")) for tick in ticks]
+def vote_until(until, delay=1, **options):
+    return simulate(System(MajorityVote, 3, {A: "red"}), delay=constant(delay), until=until, **options)
 
-    assert read_ticks(1) == read_ticks(4)
-    assert read_ticks(1)[-1][0] == "12"
+
+def read_ticks(scope):
+    expect(scope.locator(".tick").first).to_be_attached()
+    return [(tick.text_content(), tick.get_attribute("x")) for tick in scope.locator(".tick").all()]
+
+
+@pytest.mark.parametrize("faults", [[], [(0, Crash(C))], [Partition(0, 1000, [{A, B}, {C}])]])
+def test_axis_ends_with_a_run_that_ends_early(show, faults):
+    generous, exact = (Figure(vote_until(until, faults=faults), view="timeline") for until in (500, 2))
+    assert read_ticks(show(generous)) == read_ticks(show(exact))
+
+
+def test_axis_reaches_the_time_limit_if_a_message_is_on_its_way(show):
+    assert read_ticks(show(Figure(vote_until(7.5, delay=4), view="timeline")))[-1][0] == "6"
+
+
+def test_runs_that_are_compared_share_an_axis(show):
+    runs = {"Fast": vote_until(12), "Slow": vote_until(12, delay=4)}
+    panes = show(Figure(runs, view="timeline", moments=[("end", "They end.")])).locator(".cl-pane")
+    assert read_ticks(panes.first) == read_ticks(panes.last)
+    settings = [Figure(run, view="timeline") for run in runs.values()]
+    fast, slow = (read_ticks(show(each, payload=each.payload | {"outcome": "They decide."})) for each in settings)
+    assert fast == slow and "10" in dict(fast)
 
 
 def test_timeline_has_a_bar_for_each_candidacy(show):

@@ -17,14 +17,14 @@ export const TAIL = 0.6;
 export const EPSILON = 1e-9;
 
 const UNTIMED_GAP = 0.5; // between the steps of a run in which no time passes
-const INSTANT = 1e-4; // keeps simultaneous steps in order on a linear axis
+const INSTANT = 1e-6; // keeps simultaneous steps in order on a linear axis
 const BLOCK_SIZE = 32; // steps
 
 /** The times of each step. Index 0 is the start of the run. */
 export interface StepTimes {
   simulatedTimes: number[];
   displayTimes: number[];
-  /** The time to which the axis goes on after the last step. It is both simulated and display time. */
+  /** The time at which a linear axis ends. It is both simulated and display time. */
   horizon?: number;
 }
 
@@ -49,12 +49,13 @@ export function buildTimeline(steps: { t: number }[]): StepTimes {
 }
 
 /**
- * Return display times that equal the simulated ones, so that durations can be compared by eye. Runs
- * with the same `horizon` get the same axis, however soon their last steps come.
+ * Return display times that equal the simulated ones, so that durations can be compared by eye. The
+ * axis ends at the last step, or at a `horizon` that is later.
  */
-export function buildLinearTimeline(steps: { t: number }[], horizon?: number): StepTimes {
-  const displayTimes = [-LEAD];
+export function buildLinearTimeline(steps: { t: number }[], horizon = 0): StepTimes {
+  const displayTimes = [-INSTANT];
   for (const { t } of steps) displayTimes.push(Math.max(t, displayTimes.at(-1)! + INSTANT));
+  horizon = Math.max(horizon, steps.at(-1)?.t ?? 0);
   return { simulatedTimes: listSimulatedTimes(steps), displayTimes, horizon };
 }
 

@@ -1,7 +1,6 @@
 /* Draws the axis of simulated time under the space-time diagram. */
 
-import type { Run } from "../../scene/run.ts";
-import { bisect, EPSILON } from "../../scene/timeline.ts";
+import { bisect } from "../../scene/timeline.ts";
 import { attrs, g, path, svg } from "../svg.ts";
 import type { Layout, Viewport } from "./coordinates.ts";
 
@@ -15,14 +14,11 @@ export const drawAxis = ({ left, right, axis }: Layout) => [
   svg("text.axis-name", attrs({ x: right, y: axis + 17 }), "time"),
 ];
 
-/** List ticks at round times. Their spacing shows where time is stretched or squeezed. */
-export function listRoundTicks({ run, layout, left, right }: Viewport) {
+/** List ticks at round times. */
+export function listRoundTicks({ run, layout, left, right }: Viewport): [number, number][] {
   const [first, last] = [left, right].map((x) => bisect(layout.xs, x));
-  const end = run.simulatedTimes[last + 1] ?? run.horizon ?? run.simulatedTimes.at(-1)!;
-  return listRoundTimes(run.simulatedTimes[first], end).map((time): [number, number] => [
-    time,
-    layout.toX(interpolateDisplayTime(run, time)),
-  ]);
+  const end = run.simulatedTimes[last + 1] ?? run.horizon!;
+  return listRoundTimes(run.simulatedTimes[first], end).map((time) => [time, layout.toX(time)]);
 }
 
 /** Draw ticks where there is room, and return them by their x. Those that are `drawn` are kept. */
@@ -53,14 +49,4 @@ function listRoundTimes(start: number, end: number) {
   for (let i = Math.ceil(start / interval); i * interval <= end; i++)
     times.push(Number((i * interval).toPrecision(12))); // 0.3, not 0.30000000000000004
   return times;
-}
-
-/** Convert a simulated time, in proportion between the steps before and after it. */
-export function interpolateDisplayTime(run: Run, time: number) {
-  if (run.horizon !== undefined) return time;
-  const k = Math.min(bisect(run.simulatedTimes, time - EPSILON) + 1, run.stepCount); // the first step at or after it
-  if (k === 0 || run.simulatedTimes[k] <= time) return run.displayTimes[k];
-  const remaining =
-    (run.simulatedTimes[k] - time) / (run.simulatedTimes[k] - run.simulatedTimes[k - 1]);
-  return run.displayTimes[k] - remaining * (run.displayTimes[k] - run.displayTimes[k - 1]);
 }
