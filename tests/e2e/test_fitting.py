@@ -58,7 +58,8 @@ def test_names_ids_and_values_are_whole(draw, view, width):
     page = draw(view, width, names=["Coordinator", "Backup"])
     texts = read(page, "")
     assert {"Coordinator", "Backup", "id 0", "id 1"} <= set(texts)
-    assert ENTRY.replace(" ", "") in "".join(texts).replace(" ", "")
+    entry = "Entry(0, balance=100)" if view in ("logs", "cluster") else ENTRY  # A cell has no names of fields.
+    assert entry.replace(" ", "") in "".join(texts).replace(" ", "")
     assert find_defects(page.locator(".cl-picture")) == []
 
 
