@@ -96,6 +96,19 @@ def test_printed_words_are_text_at_their_event_and_replace_nothing(show, view):
     assert find_defects(page.locator(".cl-time")) == []
 
 
+def test_printed_words_leave_room_for_the_event_on_a_timeline(show):
+    class Chatty(Ticker):
+        def timeout(self, name):
+            print("the clock ticks again")
+            self.set_timer("tick", after=1)
+
+    page = show(Figure(simulate(System(Chatty, 2), until=12), view="timeline"), width=390)
+    for moment in 5, 12, 5:
+        seek(page, moment)
+        expect(page.locator(".focus-label .event").first).to_have_text("timeouttick")
+        assert find_defects(page.locator(".cl-time")) == []
+
+
 def test_timeline_names_a_timer_at_its_own_step_only(show):
     moments = [("start", "A asks."), ("B times out", "B ticks."), ("A -> C", "C is asked.", ["A", "B", "C"])]
     page = show(Figure(ask(Ticker), view="timeline", moments=moments))
