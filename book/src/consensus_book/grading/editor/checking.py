@@ -114,7 +114,7 @@ def check_code(target: Target, request: CheckRequest) -> CheckReply | ProgressRe
         outcome = grader.conclude()
         if outcome.can_resume:
             _paused[key] = _PausedCheck(grader, None)
-        result = encode_outcome(outcome, target.has_fixed_cards)
+        result = encode_outcome(outcome, target.has_fixed_cards, target.is_user_protocol)
     except KeyboardInterrupt:  # the reader interrupted the kernel
         raise ProtocolError("the check was interrupted") from None
     except BaseException as error:  # user code can raise anything, including SystemExit
