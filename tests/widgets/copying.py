@@ -33,8 +33,8 @@ class Copied(Message):
 
 class Copying(Node):
     log: tuple = ()
-    commit: int = 0
-    applied: int = 0
+    commit_index: int = 0
+    last_applied: int = 0
     state: frozenset = frozenset()
     term: int = 1
     role: str = "follower"
@@ -50,7 +50,7 @@ class Copying(Node):
     def share(self):
         for to in range(self.servers):
             if to != self.id:
-                self.send(to, Copy(self.term, self.log, self.commit))
+                self.send(to, Copy(self.term, self.log, self.commit_index))
 
     def timeout(self, name):
         self.term, self.role, self.copies = self.term + 1, "candidate", frozenset()
@@ -64,14 +64,14 @@ class Copying(Node):
                 self.term, self.log, self.role = term, log, "follower"
                 self.learn(commit)
                 self.send(sender, Copied(term, len(log)))
-            case Copied(term, length) if term == self.term and length > self.commit:
+            case Copied(term, length) if term == self.term and length > self.commit_index:
                 self.learn(length)
                 self.share()
 
     def learn(self, index):
-        self.commit = max(self.commit, index)
-        for _, command in self.log[self.applied : self.commit]:
-            self.applied += 1
+        self.commit_index = max(self.commit_index, index)
+        for _, command in self.log[self.last_applied : self.commit_index]:
+            self.last_applied += 1
             if isinstance(command, Set):
                 self.state = frozenset({p for p in self.state if p[0] != command.key} | {(command.key, command.value)})
 

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from inspect import isfunction, unwrap
 from types import CodeType
 
+from consensus_lab.model.introspection.source import walk_code
 from consensus_lab.model.node import Node
 from consensus_lab.model.system import System
 
@@ -11,25 +12,25 @@ from consensus_lab.model.system import System
 def can_decide(system: System) -> bool:
     """Return whether any node's methods call ``decide``. If none does, a run isn't stuck for lack of a decision."""
     deciders = {cls for cls in system.classes if cls.decides}
-    return any(_mentions(code, "decide") for cls in deciders for code in _iter_method_code(cls))
+    return any("decide" in code.co_names for cls in deciders for code in _iter_method_code(cls))
 
 
 def needs_majority(system: System) -> bool:
     """Return whether any node's methods use ``majority`` or, as Raft's do, ``is_quorum``."""
     codes = [code for cls in set(system.classes) for code in _iter_method_code(cls)]
-    return any(_mentions(code, "majority") or _mentions(code, "is_quorum") for code in codes)
+    return any("majority" in code.co_names or "is_quorum" in code.co_names for code in codes)
+
+
+def uses_majority(cls: type[Node]) -> bool:
+    """Return whether a method of a class uses the name ``majority``, as an attribute or for a variable of its own."""
+    return any("majority" in (*code.co_names, *code.co_varnames) for code in _iter_method_code(cls))
 
 
 def _iter_method_code(cls: type[Node]) -> Iterator[CodeType]:
-    """Yield the code of each method of a class, apart from those that it inherits from `Node`."""
+    """Yield the code of each method of a class and of what is nested in it, apart from the methods of `Node`."""
     for base in cls.__mro__:
         if base in Node.__mro__:
             continue
         for attribute in vars(base).values():
             if isfunction(attribute):
-                yield unwrap(attribute).__code__
-
-
-def _mentions(code: CodeType, name: str) -> bool:
-    nested = (constant for constant in code.co_consts if isinstance(constant, CodeType))
-    return name in code.co_names or any(_mentions(inner, name) for inner in nested)
+                yield from walk_code(unwrap(attribute).__code__)

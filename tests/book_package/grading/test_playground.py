@@ -120,7 +120,7 @@ RULES = {
     "coordinator": [(" if self.value is None", "", "Agreement")],
     "two_phase_commit": [(" if self.asked is None", "", "Agreement"), ("== len(self.nodes)", ">= 2", "Unanimity")],
     "majority": [(" if self.vote is None", "", "Agreement"), (">= self.majority", ">= 1", "Agreement")],
-    "echo": [(" if self.echoed is None", "", "Agreement"), ("== self.majority", "== 1", "Agreement")],
+    "echo": [(" if self.vote is None", "", "Agreement"), ("== self.majority", "== 1", "Agreement")],
     "paxos": [
         ("max(reported)", "min(reported)", "Agreement"),
         ("ballot >= self.promised", "True", "Agreement"),

@@ -21,20 +21,20 @@ class Ready(Message):
 class EchoBroadcast(Node):
     """Say, echo, ready: half of Bracha's reliable broadcast."""
 
-    echoed: str | None = None
-    echoes: dict[NodeId, str] = {}  # node -> value
+    vote: str | None = None  # the value that this node has repeated
+    votes: dict[NodeId, str] = {}  # node -> value
 
     def propose(self, value):
         self.broadcast(Say(value))
 
     def receive(self, sender, message):
         match message:
-            case Say(value) if self.echoed is None:
-                self.echoed = value
+            case Say(value) if self.vote is None:
+                self.vote = value
                 self.broadcast(Echo(value))
             case Echo(value):
-                self.echoes[sender] = value
-                if list(self.echoes.values()).count(value) == self.majority:
+                self.votes[sender] = value
+                if list(self.votes.values()).count(value) == self.majority:
                     self.broadcast(Ready(value))
             case Ready(value):
                 self.decide(value)

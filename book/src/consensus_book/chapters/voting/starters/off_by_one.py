@@ -28,5 +28,6 @@ class TidyVote(Node):
             case Voted(value):
                 self.votes[sender] = value
                 votes = list(self.votes.values()).count(value)
-                if 2 * votes >= len(self.nodes):
+                majority = 2 * votes >= len(self.nodes)
+                if majority:
                     self.decide(value)
