@@ -22,13 +22,27 @@ def test_mentioned_paths_exist(document):
 
 @pytest.mark.parametrize("document", [ROOT / "README.md", *DOCUMENTS], ids=lambda path: path.name)
 def test_relative_links_resolve(document):
-    links = re.findall(r"\]\(([^)#:]+)\)", document.read_text(encoding="utf-8"))
-    missing = [path for path in links if not (document.parent / path).exists()]
+    missing = []
+    for path, anchor in re.findall(r"\]\(([^)#:]*)(?:#([^)]+))?\)", document.read_text(encoding="utf-8")):
+        target = document.parent / path if path else document
+        if not target.exists() or (anchor and target.suffix == ".md" and anchor not in list_anchors(target)):
+            missing.append(f"{path}#{anchor}".removesuffix("#"))
     assert not missing, f"{document.name} links to {missing}, which must exist; update or remove each link"
 
 
-def test_tests_named_in_the_architecture_overview_exist():
-    overview = (ROOT / "docs/architecture.md").read_text(encoding="utf-8")
-    tests = re.findall(r"\[`(test_\w+)`\]\(\.\./(\S+?)\)", overview)
+def list_anchors(document):
+    headings = re.findall(r"^#+ (.*)", document.read_text(encoding="utf-8"), re.MULTILINE)
+    return [re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-") for heading in headings]
+
+
+def test_readme_links_to_every_page():
+    readme = (ROOT / "README.md").read_text(encoding="utf-8")
+    missing = [path.name for path in DOCUMENTS if f"({path.relative_to(ROOT).as_posix()})" not in readme]
+    assert not missing, f"add {missing} to the table in README.md"
+
+
+def test_tests_named_for_the_private_apis_exist():
+    page = (ROOT / "docs/private_apis.md").read_text(encoding="utf-8")
+    tests = re.findall(r"\[`(test_\w+)`\]\(\.\./(\S+?)\)", page)
     assert tests
     assert [name for name, path in tests if f"def {name}(" not in (ROOT / path).read_text(encoding="utf-8")] == []
