@@ -1,4 +1,4 @@
-"""Keys that are pressed in a widget don't edit the notebook."""
+"""Keys that are pressed in a widget don't edit the notebook, until the reader leaves the widget."""
 
 import re
 
@@ -71,3 +71,33 @@ def test_propose_puts_the_focus_in_its_field(page):
         page.keyboard.type(f"{value}\n")
         expect(figure).to_contain_text(f"{node} proposes {value}")
     assert page.evaluate(f"{NOTEBOOK}.model.cells.length") == 2
+
+
+@pytest.mark.parametrize("way", ["prompt", "Escape"])
+def test_leaving_a_widget_gives_the_keys_back(page, way):
+    create_notebook(page, FIGURE, new_code_cell(EXPERIMENT), new_code_cell(QUESTION))
+    run(page)
+    for selector in [".cl-next", ".noUi-handle", ".cl-choices"] * 2:
+        cell = page.locator(".jp-Cell", has=page.locator(selector)).first
+        cell.locator(selector).click()
+        if way == "prompt":
+            cell.locator(".jp-InputPrompt").click()
+        else:
+            page.keyboard.press("Escape")
+        expect(cell).to_be_focused()
+    page.keyboard.press("b")
+    wait_until(page, f"{NOTEBOOK}.model.cells.length === 5")
+
+
+def test_escape_first_closes_what_is_open(page):
+    create_notebook(page, FIGURE)
+    run(page)
+    node = page.locator(".cl-fig [data-node='1']").first
+    for opener, opened in [(node, ".cl-popup"), (page.locator(".cl-explore"), ".cl-explorer")] * 2:
+        opener.press("Enter")
+        expect(page.locator(opened)).to_be_visible()
+        page.keyboard.press("Escape")
+        expect(page.locator(opened)).to_have_count(0)
+        expect(page.locator(".cl-fig :focus")).to_have_count(1)
+        page.keyboard.press("Escape")
+        expect(page.locator(".jp-Cell").last).to_be_focused()

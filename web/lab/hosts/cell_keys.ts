@@ -6,7 +6,7 @@
  * key alone if the focused element itself suppresses shortcuts, so it does, for that key only.
  */
 
-import { SUPPRESS_SHORTCUTS } from "../ui/hooks.ts";
+import { findFocused, NO_SCROLL, SUPPRESS_SHORTCUTS } from "../ui/hooks.ts";
 
 const [SUPPRESS] = Object.keys(SUPPRESS_SHORTCUTS);
 /** A character, the start of one, or an arrow that would collapse or expand a heading. */
@@ -44,9 +44,21 @@ export function guardCellKeys(getContainer: () => HTMLElement | null) {
     container.tabIndex = -1;
     container.style.outline = "none";
   }
+  /** Give the keys back. Jupyter doesn't focus a cell that already has the focus inside it. */
+  function focusCell() {
+    findFocused(getContainer())?.closest<HTMLElement>(".jp-Cell")?.focus(NO_SCROLL);
+  }
+  function leaveOnPrompt({ target }: Event) {
+    if ((target as Element).closest(".jp-InputPrompt")) focusCell();
+  }
+  function leaveOnEscape({ key, defaultPrevented }: KeyboardEvent) {
+    if (key === "Escape" && !defaultPrevented) focusCell();
+  }
   const listeners = new AbortController();
   const options = { capture: true, signal: listeners.signal };
   addEventListener("keydown", onKeyDown, options);
   for (const type of ["pointerdown", "keydown"]) addEventListener(type, catchFocus, options);
+  addEventListener("pointerdown", leaveOnPrompt, options);
+  addEventListener("keydown", leaveOnEscape, { ...options, capture: false }); // after the widget
   return () => listeners.abort();
 }
