@@ -178,3 +178,20 @@ def test_result_has_the_editor_s_whole_width_if_its_diagram_needs_it(show):
         assert (picture.bounding_box()["width"] > 900) == is_wide
         marked = page.locator(".cl-excerpt .ran" if is_wide else ".cm-content .cl-ran", has_text="if message.hops")
         expect(marked).to_be_in_viewport()
+
+
+def test_chosen_run_stays_in_view_when_it_moves_under_the_code(show):
+    page = show(YourProtocol(), width=1280, height=800, reduced_motion="reduce")
+    page.locator("main").evaluate("main => main.style.maxWidth = '974px'")
+    page.locator(".cm-editor").wait_for()
+    enter_code(page, RELAY.replace("HOPS", "3"))
+    page.get_by_label("Custom property").fill("never(lambda c: c[2].latest_suggestion_heard)")
+    for _ in range(2):
+        check(page)
+        expect(page.locator(".cl-position")).to_have_text("2 of 2")
+        expect(page.locator(".cl-work.stacked")).to_have_count(0)
+        menu = page.get_by_label("Run", exact=True)
+        menu.select_option(index=1)
+        expect(page.locator(".cl-work.stacked")).to_have_count(1)
+        expect(page.locator(".cl-result .cl-picture")).to_be_in_viewport(ratio=1)
+        expect(menu).to_be_in_viewport(ratio=1)

@@ -19,6 +19,7 @@ from tests.e2e.editor import (
     list_font_sizes,
     open_playground,
     restore,
+    wait_for_effects,
 )
 from tests.e2e.harness import open_widget
 from tests.e2e.sharing import encode_link, explore, simulate_branch
@@ -61,6 +62,30 @@ def test_custom_protocol_can_be_checked(book_page, axe):
     check(page)
     page.locator(".cl-line-error").wait_for()
     assert_accessible(page, axe, within=".cl-work")
+
+
+IS_UNCOVERED = """element => {
+    const { left, top, bottom } = element.getBoundingClientRect();
+    return [top + 2, bottom - 2].every(y => element.contains(document.elementFromPoint(left + 30, y)));
+}"""
+
+
+def test_menu_of_runs_and_the_chosen_picture_are_in_view(book_page):
+    page = book_page
+    page.set_viewport_size({"width": 1280, "height": 800})
+    menu = page.get_by_label("Run", exact=True)
+    for template in "Gossip", "Ring":
+        page.get_by_label("Start from").select_option(label=template)
+        page.get_by_label("Nodes").select_option(label="3")
+        page.get_by_label("Crashes").select_option(label="1")
+        check(page)
+        for index in None, 1, 0, 1:
+            if index is not None:
+                menu.select_option(index=index)
+            wait_for_effects(page)
+            expect(page.locator(".cl-result .cl-transport")).to_be_in_viewport(ratio=0.95)
+            expect(page.locator(".cl-result .cl-view")).to_be_in_viewport(ratio=0.99)
+            assert menu.evaluate(IS_UNCOVERED)
 
 
 def assert_accessible(page, axe, within):
