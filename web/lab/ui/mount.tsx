@@ -6,6 +6,7 @@
  * the services that the widget may use.
  */
 
+import { effect } from "@preact/signals";
 import { type ComponentChildren, type ComponentType, createRef, type Ref, render } from "preact";
 import { useErrorBoundary } from "preact/hooks";
 import type { Run } from "../scene/run.ts";
@@ -116,6 +117,9 @@ export const createMount =
     );
     return {
       destroy,
+      /** Call a function with the handle's query, now and whenever that may have changed. */
+      watchQuery: (listener: (query: URLSearchParams | null) => void) =>
+        effect(() => void handle.current?.createQuery().then(listener)),
       get handle() {
         return handle.current;
       },
