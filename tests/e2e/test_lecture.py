@@ -76,6 +76,27 @@ def test_slide_shrinks_its_text_before_it_crops(chromium, tmp_path, length, is_w
     assert "/StructTreeRoot" in pdf.root_object
 
 
+def iter_tags(item):
+    """Yield the elements of a PDF's structure."""
+    item = item.get_object()
+    if isinstance(item, list):
+        for each in item:
+            yield from iter_tags(each)
+    elif isinstance(item, dict) and "/S" in item:
+        yield item
+        yield from iter_tags(item["/K"]) if "/K" in item else ()
+
+
+@pytest.mark.parametrize(("view", "sides"), [("spacetime", "A"), ("ring", "AB")])
+def test_slide_tags_each_picture_as_a_figure_and_has_no_form_fields(chromium, tmp_path, view, sides):
+    figure = Figure(dict.fromkeys(sides, VOTE), view=view, moments=MOMENTS)
+    tags = list(iter_tags(PdfReader(save(figure, tmp_path / "run.pdf")).root_object["/StructTreeRoot"]["/K"]))
+    texts = [tag["/Alt"] for tag in tags if tag["/S"] == "/Figure"]
+    assert [text.split()[-1] for text in texts] == [caption for _, caption in MOMENTS for _ in sides]
+    assert "C: decided red" in texts[-1] and "C: undecided" in texts[0]
+    assert "/Form" not in [tag["/S"] for tag in tags]
+
+
 def test_png_can_leave_out_the_caption_and_grows_to_show_a_whole_diagram(chromium, tmp_path):
     figure = Figure(simulate(System(Paxos, 5, {0: "red", 1: "blue"})), view="spacetime", moments=MOMENTS)
     whole, bare = (Image.open(save(figure, tmp_path / f"{each}.png", caption=each)) for each in (True, False))
@@ -104,8 +125,9 @@ def test_saved_figure_fills_the_window_and_obeys_a_clicker(open_saved, view):
     for key, moment in ("ArrowDown", 2), ("ArrowUp", 1):
         page.keyboard.press(key)
         expect(page.get_by_label("Timeline")).to_have_value(str(moment))
-    page.get_by_label("Timeline").press("ArrowDown")  # On a slider, down is less.
-    expect(page.get_by_label("Timeline")).to_have_value("0")
+    for key, moment in ("ArrowDown", 2), ("ArrowUp", 1), ("ArrowUp", 0), ("ArrowDown", 1):
+        page.get_by_label("Timeline").press(key)
+        expect(page.get_by_label("Timeline")).to_have_value(str(moment))
     box = page.locator(".cl-fig").bounding_box()
     assert box["width"] > 1_900 and 1_060 < box["y"] + box["height"] <= 1_080
     assert page.locator(".cl-transport").bounding_box()["height"] > 90
@@ -119,7 +141,8 @@ def test_saved_stage_obeys_a_clicker_and_offers_no_moves(open_saved):
     page = open_saved(Stage(VOTE))
     for key in "PageDown", "ArrowDown":
         page.keyboard.press(key)
-    expect(page.locator(".cl-count b")).to_have_text("2")
+    page.get_by_label("Timeline").press("ArrowDown")
+    expect(page.locator(".cl-count b")).to_have_text("3")
     expect(page.get_by_role("tab", name="What if")).to_have_count(0)
 
 
@@ -132,6 +155,7 @@ def test_saved_figure_keeps_its_step_when_it_is_reloaded(open_saved):
         page.reload()
         expect(page.locator(".cl-next")).not_to_have_text("Step through")
         expect(page.get_by_label("Timeline")).to_have_value(moment)
+    assert "#" not in page.url
 
 
 def test_saved_stage_keeps_its_run_and_its_step_when_it_is_reloaded(open_saved):
@@ -205,10 +229,46 @@ def test_paper_continues_a_long_diagram_on_more_rows_as_far_as_its_step(open_sav
     text = print_text(page)
     wait_for_effects(page)
     assert page.locator(".beyond").all_text_contents() == window
-    assert "earlier events" in text and all(f"round {number} " in text for number in range(1, 12))
+    assert text.count("A B C") > 1 and all(f"round {number} " in text for number in range(1, 12))
+    assert "earlier event" not in text and "later event" not in text  # Paper can't be panned.
     page.keyboard.press("PageUp")
     text = print_text(page)
-    assert "earlier events" not in text and "round 1 " in text
+    assert text.count("A B C") == 1 and "round 1 " in text
+
+
+def test_tall_diagram_shares_a_landscape_sheet_with_its_title(open_saved):
+    run = simulate(System(MajorityVote, 9, {0: "red"})).rewind(3)
+    page = open_saved(Figure(run, "Lunch", view="spacetime", about="Nine nodes vote.", moments=MOMENTS))
+    text = read_text(PdfReader(BytesIO(page.pdf(format="A4", landscape=True))).pages[0])
+    assert "Lunch" in text and "A B C D E F G H I" in text
+
+
+@pytest.mark.parametrize("view", ["spacetime", "ring", "cards"])
+def test_paper_has_no_focus_ring(open_saved, view):
+    page = open_saved(Figure(VOTE, view=view, moments=MOMENTS))
+    page.emulate_media(media="print")
+    unfocused = page.screenshot()
+    for selector in ".cl-fig", "[data-node='1']":
+        page.locator(selector).first.press("Shift")
+        expect(page.locator(":focus-visible")).to_have_count(1)
+        assert page.screenshot() == unfocused
+
+
+@pytest.mark.parametrize(("width", "height"), [(1280, 720), (800, 400)])
+def test_paper_has_the_step_of_explore_while_that_is_open(open_saved, width, height):
+    page = open_saved(Figure(COUNTING, "Lunch", view="ring"))
+    page.set_viewport_size({"width": width, "height": height})
+    page.locator(".cl-explore").click()
+    for key in "Home", "PageDown":
+        page.locator(".cl-explorer .cl-box").press(key)
+    for number in 101, 102:
+        page.keyboard.press("PageDown")
+        text = print_text(page)
+        assert text.count("Lunch") == 1 and f"seen: {number}" in text
+        assert [words for words in (f"seen: {number + 1}", "seen: 116", "Play", "Back") if words in text] == []
+    page.keyboard.press("Escape")
+    page.locator(".cl-fig").press("End")
+    assert "seen: 116" in print_text(page)
 
 
 def test_bold_caption_on_paper_is_that_of_the_picture(open_saved):
