@@ -4,7 +4,7 @@ import pytest
 
 from consensus_book.protocols import BenOr
 from consensus_lab import Deliver, Message, Node, System, Timeout, explore
-from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
+from consensus_lab.protocols import Coordinator, MajorityVote, Paxos, RotatingCoordinator, TieBreakVote
 
 PROPOSALS = {0: "red", 1: "blue"}
 
@@ -59,6 +59,30 @@ def test_tie_break_has_timer_race_at_every_node():
     steps = explore(System(TieBreakVote, 3, PROPOSALS, timeouts=None)).two_way_steps()
     by_timer = [step for step in steps if {type(event) for event in step.events} == {Deliver, Timeout}]
     assert {step.node for step in by_timer} == {0, 1, 2}
+
+
+@pytest.mark.parametrize(
+    ("protocol", "timeouts"),
+    [
+        (Paxos, 0),
+        (RotatingCoordinator, 1),
+        pytest.param(Paxos, 1, marks=pytest.mark.ci),
+        pytest.param(RotatingCoordinator, 2, marks=pytest.mark.ci),
+    ],
+)
+def test_spent_timeouts_make_no_step_two_way(protocol, timeouts):
+    assert explore(System(protocol, 3, PROPOSALS, timeouts=timeouts)).two_way_steps() == ()
+
+
+def test_step_that_no_timer_can_undo_is_found_without_timeouts():
+    assert len(explore(System(Coordinator, 3, PROPOSALS, timeouts=0)).two_way_steps()) == 1
+
+
+def test_valency_is_that_of_the_bounded_system():
+    system = System(RotatingCoordinator, 3, PROPOSALS, timeouts=0)
+    graph = explore(system)
+    assert graph.two_way_steps() == () and graph.valency(system.initial()) == {"red"}
+    assert explore(system.replace(timeouts=2)).valency(system.replace(timeouts=2).initial()) == {"red", "blue"}
 
 
 @pytest.mark.slow
