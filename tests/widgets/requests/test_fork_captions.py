@@ -7,7 +7,7 @@ from math import inf
 import pytest
 
 from consensus_lab import Crash, Message, Node, Partition, Propose, Run, Script, System, never, simulate
-from consensus_lab.protocols import Coordinator, MajorityVote, MultiPaxos, Paxos, Put, Raft
+from consensus_lab.protocols import Coordinator, MajorityVote, MultiPaxos, Paxos, Put, Raft, ReplicatedLog
 from consensus_lab.protocols.paxos.synod import Accept, Prepare, Promise
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.viz.scene.build import build_scene
@@ -186,3 +186,55 @@ def test_run_that_only_a_partition_holds_up_is_not_said_to_go_on():
 def test_only_a_protocol_that_counts_is_held_up_by_a_lost_majority(protocol, is_blamed):
     run = Run(System(protocol, 3, {0: "red"}, crashes=2), [Crash(2)])
     assert ("there is no majority" in fork(run, kind="crash", node=1)["ending"]) == is_blamed
+
+
+def write(protocol, until):
+    """Return the run in which A proposes x, up to the first configuration that satisfies `until`."""
+    run = simulate(System(protocol, 3, {0: "x"}), until=9)
+    return run.rewind(next(step for step, c in enumerate(run.configurations) if until(c)))
+
+
+@pytest.mark.parametrize("protocol", [MultiPaxos, ReplicatedLog])
+def test_fork_ends_when_the_others_learn_what_was_chosen_before_it(protocol):
+    run = write(protocol, until=lambda c: c[0].log)
+    scene = fork(run, kind="crash", node=0)
+    assert "timeout" not in [step["kind"] for step in scene["steps"]]
+    assert any(caption.startswith("B and C hear Chosen slot 1 x from A") for caption in list_captions(scene, len(run)))
+
+
+def test_one_caption_says_what_the_comparison_of_logs_is_for():
+    run = write(MultiPaxos, until=lambda c: c[0].is_leader)
+    scene = fork(run, kind="timeout", node=0, name="retry")
+    assert [message.label for message in scene["messages"]].count("Missing") > 1
+    assert sum("Servers compare logs" in caption for caption in list_captions(scene, len(run))) == 1
+
+
+def test_server_that_waits_for_a_slot_is_seen_to_ask_in_vain():
+    run = write(MultiPaxos, until=lambda c: c[2].accepted)
+    run = Run(run.system.replace(crashes=None), [*run.events, Crash(0)])
+    scene = fork(run, kind="crash", node=1)
+    assert any(caption.startswith("C’s timer “sync” goes off.") for caption in list_captions(scene, len(run)))
+
+
+def test_fork_goes_on_until_a_restarted_server_has_caught_up():
+    script = Script(System(MultiPaxos, 3, network="lossy", crashes=None, restarts=None)).crash(1)
+    script.propose(0, "x").settle().drop().crash(2)
+    scene = fork(script.run, kind="restart", node=1)
+    assert list_captions(scene, len(script.run))[-1].startswith("B hears Chosen slot 1 x from A")
+
+
+@pytest.mark.parametrize("protocol", [MultiPaxos, ReplicatedLog])
+def test_ending_names_the_commands_that_a_crash_left_without_a_slot(protocol):
+    script = Script(System(protocol, 3, timeouts=None)).propose(0, "x").settle().propose(0, "x").propose(0, "y")
+    lost = "y" if protocol is MultiPaxos else "x and y"  # A leader has already sent its Accept for the second x.
+    assert f"A crashed before it got a slot for {lost}." in fork(script.run, kind="crash", node=0)["ending"]
+    assert "crashed before" not in fork(script.run, kind="crash", node=1)["ending"]
+
+
+@pytest.mark.ci
+def test_answer_is_told_again_only_if_it_arrives_after_the_move():
+    run = simulate(System([Raft] * 3 + [Client], proposals={3: Put("x", 1)}), until=40)
+    commit = next(step for step, c in enumerate(run.configurations) if any(c[node].commit_index for node in range(3)))
+    for at, is_told in (commit - 1, False), (commit, True):
+        captions = list_captions(fork(run, at), at)
+        assert any(caption.startswith("D hears Answer") for caption in captions) == is_told
