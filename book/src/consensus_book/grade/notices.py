@@ -5,12 +5,14 @@ from pathlib import PurePosixPath
 
 from consensus_book.grade.finding.class_list import ClassList
 from consensus_book.grade.finding.submissions import Source
+from consensus_book.grade.records.edits import read_passes
 from consensus_book.grade.records.gradebook import Gradebook
 from consensus_book.grade.records.grades import GRADES_FILE, Grade
-from consensus_book.grade.records.layout import STUDENT
+from consensus_book.grade.records.layout import STUDENT, Layout
 from consensus_book.grade.records.standings import PASSED
 from consensus_book.grade.text import align, to_cell
 
+MAX_NAMES = 20  # in a line; more are only counted
 REASSIGN = f"put the right name in the gradebook_row of their rows in {GRADES_FILE}"
 WITHDRAW = f"delete that row in {GRADES_FILE}"
 
@@ -99,6 +101,21 @@ def print_regrades(before: Gradebook, after: Gradebook) -> None:
                 if old in counted:
                     changes.add(f"{student}: {new.file}, from {old.verdict} to {new.verdict}")
         _print_list(f"These were graded again for {exercise}, and the new verdict replaces the old one:", changes)
+
+
+def print_lost_passes(layout: Layout, earlier: Set[tuple[str, str]]) -> None:
+    """Name each of the `earlier` results of `read_passes` that no longer counts, whatever the cause."""
+    lost = sorted(earlier - read_passes(layout))
+    lines = []
+    for exercise in {exercise for exercise, _ in lost}:
+        students = [repr(student) for name, student in lost if name == exercise]
+        names = ", ".join(students) if len(students) <= MAX_NAMES else f"{len(students)} students"
+        lines.append(to_cell(f"{exercise}: {names}"))
+    _print_list(
+        "\nThese passes counted before this command, and no longer do. If you didn't expect that, restore the "
+        f"exercise's latest {GRADES_FILE}, or grade that work again:",
+        lines,
+    )
 
 
 def print_notices(gradebook: Gradebook, exercises: Collection[str]) -> None:

@@ -32,6 +32,22 @@ def is_pass(cell: str) -> bool:
     return text.startswith(PASSED) and not text.startswith(EARLIER)
 
 
+def read_passes(layout: Layout) -> set[tuple[str, str]]:
+    """Return the exercise and the student of each pass that counted when the command last wrote the gradebook."""
+    table = read_table(layout.copy, [STUDENT, KEY])
+    if not table.rows:  # Without a copy, only a key shows that the command wrote a row.
+        table = read_table(layout.gradebook, [STUDENT], [KEY, *layout.folders])
+        table.rows = [row for row in table.rows if row.get(KEY)]
+    headings = table.headings.values()
+    exercises = [name for name in headings if name in layout.folders or OVERRIDE.format(name) in headings]
+    return {
+        (name, to_name(row[KEY]) or to_name(row[STUDENT]))
+        for name in exercises
+        for row in table.rows
+        if is_pass(row.get(OVERRIDE.format(name)) or row[name])
+    }
+
+
 class Edits:
     """The differences between a gradebook and its copy.
 
