@@ -312,6 +312,17 @@ def test_step_follows_a_widget_with_its_own_copy_of_the_bundle(page, harness_url
     assert download_code(later) == "# one"
 
 
+def test_given_code_is_named_first_and_a_refusal_shows_what_to_restore(page, harness_url):
+    open_widget(page, Exercise("pay_once"), harness_url)
+    expect(page.locator(".cl-task > .cl-prose")).to_contain_text("leave it as it is: Charge, Receipt and Customer.")
+    starter = download_code(page)
+    for old, new in ("receipts: list[int] = []", "receipts: list[int] = [1]"), ("after=4", "after=5"):
+        enter_code(page, starter.replace(old, new))
+        check(page)
+        expect(page.locator(".cl-result pre")).to_contain_text(old)
+        expect(page.locator(".cl-checked-class")).to_have_count(0)
+
+
 @pytest.mark.parametrize("name", ["pay_once", slow("off_by_one"), slow("write_paxos")])
 def test_downloaded_answer_runs_by_itself(page, harness_url, name):
     open_widget(page, Exercise(name), harness_url, request="null")

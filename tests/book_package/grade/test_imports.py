@@ -154,3 +154,16 @@ def test_given_code_is_compared_with_the_teachers_wherever_it_is(tmp_path):
     assert rows["ada/a.ipynb"].startswith("passed") and rows["bob/a.ipynb"].startswith("passed")
     for name in "cy/a.ipynb", "dee/a.py":
         assert rows[name].startswith("error: tries is given") and "tries.COUNT differs" in rows[name]
+
+
+@pytest.mark.ci
+def test_starter_with_a_byte_order_mark_is_imported_and_quoted(tmp_path):
+    starter = SHOP["shop.py"]
+    files = {
+        "shop.py": f"\ufeff{starter}",
+        "in/ada/a.py": f"from shop import *\n{FIXED}",
+        "in/bob/a.ipynb": write_notebook(starter.replace("sent: int = 0", "sent: int = 1"), CHECK),
+    }
+    rows = grade_shop(tmp_path, files)
+    assert rows["ada/a.py"].startswith("passed")
+    assert rows["bob/a.ipynb"].startswith("error") and rows["bob/a.ipynb"].endswith("sent: int = 0")

@@ -9,6 +9,7 @@ from IPython.core.interactiveshell import InteractiveShell
 
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.editor.checking import check_code, read_check_request
+from consensus_book.grading.editor.editor_widgets import ExerciseEditor
 from consensus_book.grading.editor.targets import ExerciseTarget
 from consensus_lab import Property, ProtocolError, always
 from consensus_lab.model.properties.temporal import every_step
@@ -50,6 +51,13 @@ HARMLESS = {
     "type hints": edit(RIGHT, "def add(first, second=0):", "def add(first: int, second: int = 0) -> int:"),
     "new definitions": f"{RIGHT}\nclass Note(Message):\n    pass\nCOUNT = 3\ndef helper(): pass",
     "constant that the client doesn't use": edit(RIGHT, "UNUSED = 1", "UNUSED = 2"),
+    "figure settings": edit(
+        edit(RIGHT, "    notes:", '    caption = "pay"\n    label = "{amount}"\n    notes:'),
+        "    durable =",
+        '    card_fields = ("sent",)\n    durable =',
+    ),
+    "builtin that the client doesn't use": f"{RIGHT}\nid = 3\ndef print(*values): pass",
+    "a library's version of a builtin": f"from math import *\nfrom builtins import max\n{RIGHT}",
     "what the client reads from the server": edit(RIGHT, "limit = 10", "limit = 4"),
 }
 CHANGES = {
@@ -65,10 +73,15 @@ CHANGES = {
     "Kind.CARD": ('"card"', '"credit"'),
     "Item._field_defaults": ('str = "tea"', 'str = "soup"'),
     "WALLET": ("Wallet()", "Wallet(0)"),
-    "Pay": ("    notes:", "    serial: int = 0\n    notes:"),
+    "Pay.serial": ("    notes:", "    serial: int = 0\n    notes:"),
+    "Pay.kind": ("    kind: Kind = Kind.CASH\n", ""),
+    "Pay": ("notes: list = []\n    kind: Kind = Kind.CASH", "kind: Kind = Kind.CASH\n    notes: list = []"),
     "Pay.notes": ("list = []", "list = [1]"),
     "add_tip": ("first + second", "first - second"),
+    "Kind.label": ('    CARD = "card"', '    CARD = "card"\n    label = "kind"'),
+    "Pay.caption": ("    notes:", '    caption: str = ""\n    notes:'),
 }
+RESTORED = {"WALLET": "WALLET = Wallet()", "add_tip": "partial(add, 1)", "Pay.kind": "kind: Kind"}
 
 
 @pytest.mark.parametrize("code", HARMLESS.values(), ids=HARMLESS)
@@ -83,9 +96,153 @@ def test_change_is_refused_by_name(name):
     owner, _, _ = name.partition(".")
     result = press_check(code)
     assert (result["kind"], result["headline"]) == ("error", f"{owner} must not be changed")
-    assert f"copy {owner} from the starter" in result["why"]
+    if "was added" in result["why"]:
+        assert f"{name} was added" in result["why"] and result["original"] == ""
+    else:
+        assert name in result["why"] and RESTORED.get(name, CHANGES[name][0]) in result["original"]
     with pytest.raises(ProtocolError, match=f"{owner} is given"):
         check_without_source(code)
+
+
+def give(definitions, count="TRIES"):
+    """Return an exercise whose client pays `count` times, and its right answer."""
+    starter = edit(edit(STARTER, "UNUSED = 1", definitions), "< TRIES", f"< {count}")
+    return replace(PAY, starter=starter), edit(starter, "self.paid += 1", "self.paid = 1")
+
+
+@pytest.mark.parametrize(
+    ("definitions", "count", "old", "new"),
+    [
+        ("from datetime import timedelta\nX = [timedelta(days=2)]", "X[0].days", "days=2", "days=1"),
+        ("import re\nX = re.compile('a', re.I)", "len(X.findall('aA'))", ", re.I", ""),
+        (f"import re\nX = re.compile('{'z?' * 200}[ab]')", "len(X.findall('ab'))", "[ab]", "[a]"),
+        ("import re\nX = re.compile('[ab]').findall", "len(X('ab'))", "[ab]", "[a]"),
+        ("class Rules:\n    check = 2\nX = Rules.check + 0", "X", "+ 0", "- 1"),
+        ("X = {'name': __name__, 'count': 2}", "X['count']", "'count': 2", "'count': 1"),
+        ("X = f'[{__name__.upper()}] 2'", "int(X[-1])", "] 2", "] 1"),
+        ("import re\nX = re.compile(f'{__name__}|[ab]')", "len(X.findall('ab'))", "[ab]", "[a]"),
+        ("import threading, uuid\nX = threading.Lock(), uuid.uuid4(), 2", "X[2]", "(), 2", "(), 1"),
+        ("class X(Message):\n    label = 'ab'", "len(X.label)", "'ab'", "'a'"),
+        ("class X(Message):\n    label = 'ab'", "len(getattr(X, 'label'))", "'ab'", "'a'"),
+        ("class X(Message):\n    label = 'ab'", "len('{0.label}'.format(X))", "'ab'", "'a'"),
+        ("class X(Message):\n    label: str = 'ab'", "len(*vars(X()).values())", "'ab'", "'a'"),
+    ],
+    ids=lambda text: text[:30],
+)
+def test_constant_passes_until_its_value_changes(definitions, count, old, new):
+    exercise, right = give(definitions, count)
+    assert press_check(exercise.starter, exercise)["kind"] == "violated"
+    assert press_check(right, exercise)["kind"] == "passed" and check_cells(right, exercise=exercise).passed
+    result = press_check(edit(exercise.starter, old, new), exercise)
+    assert result["headline"] == "X must not be changed" and old in result["original"]
+
+
+@pytest.mark.parametrize(
+    "ending",
+    ["def min(*values): return 0", "min = 3", "min = max", "from functools import cache\n@cache\ndef min(*_): pass"],
+)
+def test_builtin_that_given_code_uses_must_not_be_redefined(ending):
+    result = press_check(f"{RIGHT}\n{ending}")
+    assert result["headline"] == "min must be renamed" and result["original"] == ""
+    with pytest.raises(ProtocolError, match="Rename yours"):
+        check_cells(RIGHT, ending)
+    assert check_cells(RIGHT, ending, "del min").passed
+
+
+def test_builtins_that_are_imported_or_that_ipython_replaces_are_allowed():
+    exercise, right = give("", "(pow(2, 1) if TRIES else exit(open))")
+    assert check_cells("from math import *", right, exercise=exercise).passed
+
+
+def add_to_client(line, code=RIGHT):
+    return edit(code, "            self.sent += 1", f"            {line}\n            self.sent += 1")
+
+
+@pytest.mark.parametrize(
+    "code",
+    [
+        add_to_client("print()"),
+        add_to_client('print("sent", self.sent, -1, (UNUSED, Kind.CASH), f"{self.sent=} {TRIES!r:>{TRIES}}", sep="")'),
+        add_to_client("print(id)") + "id = 3",
+        add_to_client("print(TRIES)", HARMLESS["type hints"]).replace("def start(self)", "def start(self) -> None"),
+        edit(RIGHT, "        pass", "        print(sender, message)"),
+    ],
+    ids=["empty", "every kind of value", "own global", "type hints", "in place of pass"],
+)
+def test_plain_print_can_be_added_or_removed(code):
+    assert press_check(code)["kind"] == "passed" and check_cells(code).passed
+    assert press_check(edit(code, "self.paid = 1", "self.paid += 1"))["kind"] == "violated"
+    assert press_check(RIGHT, replace(PAY, starter=code))["kind"] == "passed"
+
+
+@pytest.mark.parametrize(
+    "line",
+    ["print(SEEN.pop())", "print(f'{SEEN.pop()}')", "print(end=SEEN.pop())", "print(*SEEN)", "print(TRIES := 1)"],
+)
+def test_print_that_computes_is_a_change(line):
+    assert press_check(add_to_client(line))["headline"] == "Client must not be changed"
+
+
+def test_print_that_could_change_a_run_is_refused():
+    assert press_check(add_to_client("print(self)") + "def print(node): pass")["headline"] == "print must be renamed"
+    exercise, right = give(
+        "def count():\n    try:\n        return 2\n    except Exception:\n        return 1", "count()"
+    )
+    assert press_check(edit(exercise.starter, "return 2", "print(typo); return 2"), exercise)["kind"] == "error"
+    assert press_check(edit(right, "return 2", "print('two'); return 2"), exercise)["kind"] == "passed"
+
+
+def test_refusal_has_the_starters_text():
+    code = edit(RIGHT, *CHANGES["Client.price"])
+    original = STARTER[STARTER.index("    @property") : STARTER.index("\n\n    def start")]
+    assert press_check(code)["original"] == original
+    with pytest.raises(ProtocolError, match=re.escape(f"The starter code has:\n\n{original}")):
+        check_cells(code)
+    prices = 'PRICES = {"tea": [3]}\nPRICES["tea"].append(4)'
+    assert press_check(edit(RIGHT, *CHANGES["PRICES"]))["original"] == prices
+
+
+@pytest.mark.parametrize(
+    ("exercise", "names"),
+    [
+        (CATALOG["pay_once"], "`Charge`, `Receipt` and `Customer`"),
+        (replace(CATALOG["pay_once"], name="open", editable=("Charge", "Receipt")), "`Customer`"),
+        (
+            PAY,
+            "`log`, `TRIES`, `PRICES`, `Kind`, `Item`, `Wallet`, `Pay`, `WALLET`, `SEEN`, "
+            "`add_tip`, `Base` and `Client`",
+        ),
+    ],
+)
+def test_editor_names_the_given_code(exercise, names):
+    task, announcement = ExerciseEditor(exercise, ()).payload["task"].rsplit("\n\n", 1)
+    assert task == exercise.task and announcement.endswith(f"leave it as it is: {names}.")
+
+
+def test_editor_adds_nothing_to_a_task_without_given_code():
+    assert ExerciseEditor(replace(PAY, editable=("Client",)), ()).payload["task"] == PAY.task
+
+
+@pytest.mark.parametrize(
+    ("data", "problem"),
+    [
+        (b"class Server:\n    def receive(self):\n        # write this\nX = 1", "line 4.*put pass in any block"),
+        (b"\n\n# caf\xe9", "save it as UTF-8"),
+        (STARTER.encode("utf-16"), "save it as UTF-8"),
+    ],
+    ids=["gap", "Latin-1", "UTF-16"],
+)
+def test_starter_that_python_cannot_read_is_refused_at_once(tmp_path, data, problem):
+    (tmp_path / "shop.py").write_bytes(data)
+    with pytest.raises(ValueError, match=f"shop.py must be valid Python.*{problem}"):
+        replace(PAY, starter=tmp_path / "shop.py")
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "latin-1"])
+def test_starters_file_is_read_as_python_reads_it(tmp_path, encoding):
+    code = f"# {'coding: latin-1' if encoding == 'latin-1' else ''}\n# caf\xe9{STARTER}"
+    (tmp_path / "shop.py").write_text(code, encoding=encoding, newline="\r\n")
+    assert replace(PAY, starter=tmp_path / "shop.py").starter == code
 
 
 def test_refusal_marks_the_method():
@@ -152,6 +309,12 @@ def test_starter_may_be_unfinished_or_check_itself(capsys):
     assert check_without_source(RIGHT, exercise).passed and not capsys.readouterr().out
     with pytest.raises(ValueError, match="the starter must define Client, but running it raised NameError"):
         check_without_source(RIGHT, replace(PAY, starter=edit(STARTER, "Client(Base)", "Client(Bass)")))
+
+
+def test_starter_may_check_the_exercise_that_is_reading_it(monkeypatch):
+    exercise = replace(PAY, starter=f"{STARTER}\nimport {__name__} as m\ndef main(): m.PAY.check(Server)\nmain()")
+    monkeypatch.setitem(globals(), "PAY", exercise)
+    assert check_without_source(RIGHT, exercise).passed
 
 
 def test_customer_may_not_add_up_its_own_receipts():

@@ -72,6 +72,8 @@ export interface CheckResult {
   line?: number | null;
   /** Whether the error is in the playground's custom property instead. */
   is_in_property?: boolean;
+  /** Only if given code has changed: the starter's text to restore, or "" if there is none. */
+  original?: string;
   /** One for each requirement that was checked. */
   lines?: [status: Status, text: string][];
   can_resume?: boolean;

@@ -24,7 +24,7 @@ function getStatus({ kind, note }: CheckResult): Status | "noted" {
 /** `children` go under the headline. */
 export function Result(props: ReplayProps & { children?: ComponentChildren }) {
   const { model, checked } = props;
-  const { headline, note, why, output, hint, stage, transcript } = checked;
+  const { headline, note, why, original, output, hint, stage, transcript } = checked;
   const { comparison, lines = [] } = checked.latest?.value ?? checked;
   const status = getStatus(checked);
   const hasNewCode = model.hasNewCode.value;
@@ -80,7 +80,13 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
         </p>
       )}
       <p class="cl-why">{linkSteps(why)}</p>
-      {checked.class_name && (
+      {original && (
+        <div class="cl-output">
+          <Text>The starter code has:</Text>
+          <pre tabindex={0}>{original}</pre>
+        </div>
+      )}
+      {checked.class_name && original === undefined && (
         <p class="cl-checked-class">
           <Text>
             Checked <code translate={false}>{checked.class_name}</code>

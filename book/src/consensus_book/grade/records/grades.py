@@ -71,6 +71,7 @@ def build_grade(mark: Mark, folder: Path) -> Grade:
     student, source, name, _, _ = mark.submission
     result = mark.result
     limits = [f"{line}." for _, line in result.get("lines", ()) if "timeout" in line]
+    originals = [f"The starter code has: {text}"] if (text := result.get("original")) else []
     try:
         path = Path(os.path.relpath(source.path, folder.resolve()))  # The course's folder can then be moved.
     except ValueError:  # It is on another drive.
@@ -82,7 +83,7 @@ def build_grade(mark: Mark, folder: Path) -> Grade:
         verdict=VERDICTS[result["kind"]],
         class_name=to_cell(result.get("class_name", "")),
         headline=to_cell(result["headline"]),
-        why=to_cell(" ".join([result["why"], *limits])),
+        why=to_cell(" ".join([result["why"], *originals, *limits])),
         hint=to_cell(result.get("hint", "")),
         page="",
         gradebook_row=student and f"{student}/",

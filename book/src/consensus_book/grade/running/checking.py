@@ -25,9 +25,10 @@ from consensus_book.grade.running.jobs import JOB_FILE, PROGRESS_FILE, PULSE_FIL
 from consensus_book.grade.running.limits import limit_process
 from consensus_book.grade.running.references import list_shared_files, load_assignment
 from consensus_book.grading.editor.check_result import encode_error, encode_outcome
-from consensus_book.grading.editor.checking import check_code, read_check_request
+from consensus_book.grading.editor.checking import check_code, encode_mistake, read_check_request
 from consensus_book.grading.editor.targets import ExerciseTarget
 from consensus_book.grading.exercise import Exercise
+from consensus_book.grading.given.definitions import MODULE
 from consensus_book.grading.handler_errors import find_submitted_file
 from consensus_book.grading.loop_guard import MAX_ITERATIONS, limit_loops
 from consensus_book.grading.outcome import Outcome
@@ -177,7 +178,8 @@ class Worker:
         """Take the place of `Exercise.check`."""
         deferred = DeferredOutcome(partial(check_protocol, exercise, protocol, namespace))
         cells = self._job["cells"]
-        if not cells or exercise.name != self._exercise.name:
+        # While that module exists, this is a starter's check of itself, and the starter runs only to be compared with.
+        if not cells or exercise.name != self._exercise.name or MODULE in sys.modules:
             return deferred
         is_example = getattr(protocol, "__name__", None) in self._job["examples"]
         if is_example and (self._has_own_check or self._job["has_stored_answer"]):
@@ -233,7 +235,7 @@ def _list_files(error: BaseException) -> list[str]:
 
 
 def _explain(error: BaseException, file: str) -> Result:
-    return encode_error(to_submission_error(error, "".join(linecache.getlines(file)), file))
+    return encode_mistake(to_submission_error(error, "".join(linecache.getlines(file)), file))
 
 
 def _blame_grader(why: str) -> NoResult:

@@ -5,6 +5,7 @@ import sysconfig
 from collections.abc import Collection, Sequence
 from importlib import invalidate_caches
 from importlib.machinery import PathFinder
+from importlib.util import decode_source
 from pathlib import Path
 
 PACKAGES = ("__main__", "consensus_book", "consensus_lab")  # A teacher's file may lie beside these, in a clone.
@@ -51,7 +52,7 @@ class HandoutFinder:
     def _is_shared(self, file: Path) -> bool:
         # An exercise has only its starter's text. Importing the starter from a package runs that package's file too.
         candidates = file.parent.glob("*.py") if file.name == "__init__.py" else [file]
-        texts = (each.read_text(encoding="utf-8", errors="replace") for each in candidates)
+        texts = (decode_source(each.read_bytes()) for each in candidates)
         return file in self._shared or (bool(self._starter) and self._starter in texts)
 
 

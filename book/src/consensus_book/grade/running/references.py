@@ -2,7 +2,6 @@
 
 import runpy
 import sys
-from contextlib import suppress
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -60,8 +59,7 @@ def _add_digests(assignment: Assignment, folder: Path) -> Assignment:
 def list_shared_files(assignment: Assignment, folder: Path) -> set[Path]:
     """Return the files that define an exercise, and those in its folder that they or its starter import."""
     trees = {each: parse_quietly(each.read_bytes()) for each in assignment.files}
-    with suppress(SyntaxError):  # Such a starter imports nothing.
-        trees[folder / STARTER_FILE] = parse_quietly(str(assignment.exercise.starter))
+    trees[folder / STARTER_FILE] = parse_quietly(str(assignment.exercise.starter))
     return {*assignment.files, *read_imports(list(trees), list(trees.values()), folder)}
 
 
@@ -127,6 +125,6 @@ def load_assignment(reference: str) -> Assignment:
     known = {value.name: value for value in values if isinstance(value, Exercise)}
     try:
         _ = exercises[variable].given  # It is read now, before a student's files can interfere.
-    except (SyntaxError, ValueError) as error:
+    except ValueError as error:
         raise UsageError(f"{reference} can't be graded: {error}") from None
     return Assignment(reference, exercises[variable], path.parent, CATALOG | known, (path, *neighbors))

@@ -40,6 +40,7 @@ class CheckResult(TypedDict):
     why: str
     line: int | None
     is_in_property: NotRequired[bool]  # whether the error is in the playground's custom property instead
+    original: NotRequired[str]  # only if given code has changed: the starter's text to restore, or "" if there is none
     hint: NotRequired[str]
     lines: NotRequired[list[tuple[Status, str]]]
     can_resume: NotRequired[bool]

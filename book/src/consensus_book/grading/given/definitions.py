@@ -8,19 +8,24 @@ takes the same steps from the answer's classes.
 Object     Compared                    Followed
 =========  ==========================  =============================================
 class      its name and field names    its bases and members
-function   its code; see `functions`   its globals, closure and default arguments
+function   its code; see `functions`   its globals, builtins, closure and defaults
 container  its length                  its items
 number     its value, as for a string
 instance                               its class and attributes
 =========  ==========================  =============================================
 
-The steps end at a library. One of its classes must be the same object, and one of its instances of the same class.
+The steps end at a library. One of its classes must be the same object. One of its instances need only be of the same
+class, since a lock or a UUID is new on every run, but a ``timedelta`` or a pattern must have the same value.
 """
 
+import builtins
+import re
 import sys
 from collections import deque
 from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence, Set
 from dataclasses import Field
+from datetime import timedelta
+from enum import Enum
 from functools import partial
 from numbers import Number
 from types import BuiltinFunctionType, FunctionType, ModuleType, SimpleNamespace
@@ -35,24 +40,36 @@ from consensus_lab.model.introspection.source import (
     list_annotated,
     list_globals,
     list_names,
+    list_strings,
     read_global,
+    walk_code,
 )
 from consensus_lab.model.node import is_generated, split_arguments
 from consensus_lab.model.values.ordering import get_uncached_attributes
 
 LIBRARIES = frozenset({"consensus_book", "consensus_lab", *sys.stdlib_module_names})
 BOOKKEEPING = ("state_defaults", "_annotated", "_arguments", "_class_body", "_fields", "__annotate_func__")
+# IPython puts its own `exit` and `quit` among a notebook's globals.
+BUILTINS = {name: value for name, value in vars(builtins).items() if name not in ("exit", "quit")}
+FIGURE_SETTINGS = ("caption", "label", "card_fields")  # They can't change a run, unless the code uses them as data.
 MISSING: Any = object()
+MODULE = "givenstartercode"  # the ``__name__`` under which the recorded objects were made
 
 # Where an object leads. A key is the name of a global, a dot and the name of a member, or else a position.
 Steps = dict[str | int, Any]
 
 
 class Change(NamedTuple):
-    """A definition that differs in an answer."""
+    """A definition that may differ in an answer."""
 
     name: str  # such as "Charge" or "Customer.receive"
-    value: object  # in the answer, or MISSING
+    original: Any  # in the starter, or MISSING
+    value: Any  # in the answer, or MISSING
+
+    @property
+    def is_of_builtin(self) -> bool:
+        """Whether the starter leaves this name to Python."""
+        return self.name in BUILTINS and self.original is BUILTINS[self.name]
 
 
 class _Part(NamedTuple):
@@ -60,6 +77,7 @@ class _Part(NamedTuple):
 
     forms: set[Hashable]  # An equal object has one of these too.
     steps: Steps
+    texts: Sequence[str] = ()  # its fields, or the names and strings by which it may read a member, as in "{0.label}"
 
 
 class Definitions:
@@ -68,7 +86,7 @@ class Definitions:
     Attributes
     ----------
     names : set of str
-        The name of each definition that was reached.
+        The name of each definition that was reached, other than builtins and a library's classes and functions.
     """
 
     def __init__(self, roots: Mapping[str, Any], excluded: Collection[str]) -> None:
@@ -79,30 +97,48 @@ class Definitions:
         queue = deque(roots.items())
         while queue:
             name, value = queue.popleft()
-            self.names.add(name)
+            if value is not BUILTINS.get(name, MISSING) and not _is_exported(name, value):
+                self.names.add(name)
             if id(value) not in self._parts:
                 part = self._parts[id(value)] = _split(value, _is_from_library(value))
                 queue += [(label, part.steps[key]) for key, label in self._name_steps(name, part.steps)]
+        words = {word for part in self._parts.values() for text in part.texts for word in re.split(r"[.}!:]", text)}
+        self._free_names = [name for name in FIGURE_SETTINGS if name not in words]
 
     def find_change(self, namespace: Mapping[str, Any]) -> Change | None:
         """Return the first definition that differs among an answer's globals. It may lack any of the roots."""
-        queue = deque((name, root, namespace[name]) for name, root in self._roots.items() if name in namespace)
+        queue = deque(Change(name, root, namespace[name]) for name, root in self._roots.items() if name in namespace)
         seen = {}  # Its values keep their IDs from being used again.
         while queue:
-            name, original, value = queue.popleft()
+            change = name, original, value = queue.popleft()
             if original is MISSING or value is MISSING:
-                return Change(name, value)
-            if (id(original), id(value)) in seen:
+                return change
+            if (id(original), id(value)) in seen or _is_allowed(change):
                 continue
             seen[id(original), id(value)] = value
             expected, found = self._parts[id(original)], _split(value, _is_from_library(original))
+            steps = self._choose_steps(change, expected.steps, found.steps)
+            named = self._name_steps(name, steps)
+            parts = [Change(label, steps[key], found.steps.get(key, MISSING)) for key, label in named]
             if expected.forms.isdisjoint(found.forms):
-                return Change(name, value)
-            # A new member changes a class, since it may be a handler or hide an inherited one.
-            steps = expected.steps | dict.fromkeys(found.steps.keys() - expected.steps.keys(), MISSING)
-            for key, label in self._name_steps(name, steps if isinstance(original, type) else expected.steps):
-                queue.append((label, steps[key], found.steps.get(key, MISSING)))
+                # If a class has other fields, name one of them.
+                unmatched = [each for each in parts if each.original is MISSING or each.value is MISSING]
+                return unmatched[0] if unmatched and isinstance(original, type) and isinstance(value, type) else change
+            queue += parts
         return None
+
+    def _choose_steps(self, change: Change, expected: Steps, found: Steps) -> Steps:
+        """Return the steps to take from a definition in the starter, given those that it has on each side."""
+        if isinstance(change.original, type):
+            # A new member changes a class, since it may be a handler or hide an inherited one.
+            steps = expected | {key: MISSING for key in found if key not in expected}
+            fields = list_annotated(change.value) if isinstance(change.value, type) else ()
+            free = [f".{name}" for name in self._free_names if name not in fields]
+            return {key: steps[key] for key in steps if key not in free or issubclass(change.original, Enum)}
+        if isinstance(change.value, FunctionType):
+            names = list_names(change.value.__code__)  # It may have lost a print, and with it the use of a global.
+            return {key: expected[key] for key in expected if isinstance(key, int) or key.split(".")[-1] in names}
+        return expected
 
     def _name_steps(self, name: str, steps: Steps) -> Iterator[tuple[str | int, str]]:
         """Yield the key of each step that isn't excluded, and the name of the definition that it leads to."""
@@ -114,6 +150,22 @@ class Definitions:
                 label = class_name if class_name and not _is_from_library(value) else name
             if label not in self._excluded and class_name not in self._excluded:
                 yield key, label
+
+
+def _is_allowed(change: Change) -> bool:
+    """Return whether an answer imports a library's version of a builtin, or has its own ``__name__`` in a string."""
+    name, original, value = change
+    if type(original) in (str, bytes) and type(value) is type(original):
+        pattern = re.sub(MODULE, r"[\\w.]+", re.escape(repr(original)), flags=re.IGNORECASE)
+        return re.fullmatch(pattern, repr(value)) is not None
+    return change.is_of_builtin and _is_exported(name, value)
+
+
+def _is_exported(name: str, value: object) -> bool:
+    """Return whether a library has a class or a function under a name, or has the function that it wraps."""
+    module = sys.modules.get(getattr(value, "__module__", "")) if _is_from_library(value) else None
+    exported = getattr(module, name, MISSING) if module and _is_from_library(module) else MISSING
+    return exported is not MISSING and (exported is value or exported is getattr(value, "__wrapped__", None))
 
 
 def _is_from_library(value: object) -> bool:
@@ -133,24 +185,27 @@ def _split(value: Any, is_library: bool) -> _Part:
         if is_library and not is_generated(value) and "<locals>" not in value.__qualname__:
             return _Part({value}, {})
         _, arguments = split_arguments(value)
-        return _Part(
-            {(value.__name__, list_annotated(value))}, {0: value.__bases__, 1: arguments} | _list_members(value)
-        )
+        fields = list_annotated(value)
+        return _Part({(value.__name__, fields)}, {0: value.__bases__, 1: arguments} | _list_members(value), fields)
     if isinstance(value, FunctionType):
         closure = read_cells(dict(zip(value.__code__.co_freevars, value.__closure__ or ())))
         steps: Steps = dict(enumerate([value.__defaults__, value.__kwdefaults__, closure]))
-        return _Part(list_forms(value.__code__, not is_library), steps if is_library else steps | _list_globals(value))
+        code = value.__code__
+        texts = [*list_names(code), *(text for nested in walk_code(code) for text in list_strings(nested))]
+        return _Part(list_forms(code, not is_library), steps if is_library else steps | _list_globals(value), texts)
+    if isinstance(value, BuiltinFunctionType) and isinstance(value.__self__, re.Pattern):
+        return _Part({value.__name__}, {0: value.__self__})
     if isinstance(value, ModuleType | BuiltinFunctionType):
-        return _Part({value.__name__}, {})
-    if isinstance(value, Number | str | bytes | range):
-        return _Part({repr(value)}, {0: type(value)})
+        return _Part({(value.__name__, getattr(value, "__module__", None))}, {})
+    if isinstance(value, Number | str | bytes | range | timedelta):
+        return _Part({repr(value)}, {0: type(value)}, [str(value)])
     items = _list_items(value, is_library)
     return _Part({len(items)}, dict(enumerate([type(value), *items])))
 
 
 def _list_members(cls: type) -> Steps:
     """Return the members that the author of a class wrote, as opposed to Python or a base class."""
-    members: Steps = {}
+    members: Steps = {f".{name}": ... for name in list_annotated(cls)}  # A field need not have a default.
     for name, member in vars(cls).items():
         functions = [each for each in list_wrapped(member) if isinstance(each, FunctionType)]
         is_internal = name.startswith("_") and name.endswith("_") and not functions
@@ -162,10 +217,11 @@ def _list_members(cls: type) -> Steps:
 
 
 def _list_globals(function: FunctionType) -> Steps:
-    """Return the globals that a function uses. In a module among them, it may use any attribute that it names."""
+    """Return the globals and builtins that a function uses, and each attribute that it names in a module among them."""
     namespace = function.__globals__
-    names = [name for name in list_globals(function.__code__) if name in namespace and not name.startswith("__")]
-    found = [(name, read_global(namespace, name)) for name in names]
+    used = *list_globals(function.__code__), "print"  # An answer may add a print.
+    names = [name for name in used if (name in namespace or name in BUILTINS) and not name.startswith("__")]
+    found = [(name, read_global(namespace, name, BUILTINS.get(name))) for name in names]
     for name, value in found:  # The list grows as modules are found.
         is_parent = isinstance(value, ModuleType) and ("." not in name or "." in value.__name__)
         if is_parent and not _is_from_library(value):
@@ -188,6 +244,8 @@ def _list_items(value: Any, is_library: bool) -> Sequence[Any]:
         return [value.default, value.default_factory]
     if isinstance(value, partial):
         return [value.func, value.args, value.keywords]
+    if isinstance(value, re.Pattern):
+        return [value.pattern, value.flags]
     if is_library and not isinstance(value, SimpleNamespace):
         return list_wrapped(value)
     return list(get_uncached_attributes(value).items())

@@ -1,8 +1,11 @@
-"""Tell whether two functions have the same code, apart from comments, docstrings and layout.
+"""Tell whether two functions have the same code, apart from comments, docstrings, layout and plain prints.
 
 A function has several *forms*, and two functions are the same if they have one in common. Its syntax tree is the form
 that no layout changes. But code from ``exec`` or ``%%time`` has no source, so its instructions are a form too. They
 depend on whether it was compiled with the editor's loop guards, which gives a third.
+
+A *plain print* has only names, attributes, literals and f-strings of those. Only the tree leaves it out, so a function
+that has no source must keep its prints.
 """
 
 import ast
@@ -15,6 +18,7 @@ from collections.abc import Hashable
 from contextlib import suppress
 from functools import lru_cache
 from types import CodeType
+from typing import Any
 
 from consensus_book.grading.loop_guard import add_loop_guards
 from consensus_lab.model.introspection.source import parse_quietly, walk_code
@@ -22,6 +26,10 @@ from consensus_lab.model.introspection.source import parse_quietly, walk_code
 FILLERS = ("NOP", "NOT_TAKEN", "EXTENDED_ARG")
 FUSED = re.compile(r"(?:LOAD|STORE)_FAST")  # Python joins two of these instructions if they are on one line.
 GUARD_VARIABLE = re.compile(r"__iterations_\d+__")  # It is named after its line.
+PLAIN = (
+    ast.Name | ast.Attribute | ast.Load | ast.JoinedStr | ast.FormattedValue
+    | ast.Constant | ast.UnaryOp | ast.USub | ast.Tuple | ast.List | ast.Set | ast.Dict
+)  # fmt: skip
 
 
 def list_forms(code: CodeType, has_source: bool) -> set[Hashable]:
@@ -35,7 +43,8 @@ def _index_forms(source: str) -> dict[tuple[str, int], dict[str, tuple[Hashable,
     """Return the forms that need the source, by each function's name and first line. Several lambdas may share both."""
     forms: dict[tuple[str, int], dict[str, tuple[Hashable, ...]]] = defaultdict(lambda: defaultdict(tuple))
     with suppress(SyntaxError), warnings.catch_warnings(action="ignore"):  # A cell need not be a valid module.
-        for node in ast.walk(_WithoutRemarks().visit(parse_quietly(source))):
+        tree = parse_quietly(source)
+        for node in ast.walk(_WithoutRemarks(tree).visit(tree)):
             if isinstance(node, ast.FunctionDef | ast.Lambda):
                 first, *_ = *getattr(node, "decorator_list", ()), node
                 forms[getattr(node, "name", "<lambda>"), first.lineno]["tree"] += (ast.dump(node),)
@@ -45,10 +54,27 @@ def _index_forms(source: str) -> dict[tuple[str, int], dict[str, tuple[Hashable,
 
 
 class _WithoutRemarks(ast.NodeTransformer):
-    """Removes docstrings, and other strings that stand alone."""
+    """Removes a tree's docstrings and other lone strings, its signatures' type hints, ``pass`` and plain prints."""
 
-    def visit_Expr(self, node: ast.Expr) -> ast.AST | None:
-        return None if isinstance(node.value, ast.Constant) else node
+    def __init__(self, tree: ast.Module) -> None:
+        # A misspelled name in a print raises an exception. If that is caught, the print has skipped the code below it.
+        blocks = [node.body for node in ast.walk(tree) if isinstance(node, ast.Try | ast.TryStar | ast.With)]
+        self._caught = {node for block in blocks for statement in block for node in ast.walk(statement)}
+
+    def visit(self, node: ast.AST) -> Any:
+        match node:
+            case ast.Pass() | ast.Expr(ast.Constant()):
+                return None
+            case ast.Expr(ast.Call(ast.Name("print"), arguments, keywords)):
+                values = [*arguments, *(keyword.value for keyword in keywords)]
+                parts = [part for value in values for part in ast.walk(value)]
+                may_skip_code = node in self._caught and any(isinstance(part, ast.Name) for part in parts)
+                return node if may_skip_code or not all(isinstance(part, PLAIN) for part in parts) else None
+            case ast.arg():
+                node.annotation = None
+            case ast.FunctionDef():
+                node.returns = None
+        return self.generic_visit(node)
 
 
 def _list_instructions(code: CodeType) -> tuple[Hashable]:
