@@ -3,6 +3,7 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { Button } from "#lab/ui/controls.tsx";
+import { Lines } from "#lab/ui/highlight.tsx";
 import { findFocused } from "#lab/ui/hooks.ts";
 import { Icon } from "#lab/ui/icons.tsx";
 import { Text } from "#lab/ui/text.tsx";
@@ -81,9 +82,11 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
       )}
       <p class="cl-why">{linkSteps(why)}</p>
       {original && (
-        <div class="cl-output">
+        <div class="cl-prose">
           <Text>The starter code has:</Text>
-          <pre tabindex={0}>{original}</pre>
+          <pre>
+            <Lines source={original} />
+          </pre>
         </div>
       )}
       {checked.class_name && original === undefined && (
