@@ -192,6 +192,14 @@ def test_print_that_could_change_a_run_is_refused():
     assert press_check(edit(right, "return 2", "print('two'); return 2"), exercise)["kind"] == "passed"
 
 
+@pytest.mark.parametrize("effect", ["self.sent += 1", "self.clear_timer('retry')"])
+def test_print_may_read_a_property_only_if_that_has_no_effect(effect):
+    assert press_check(add_to_client("print(self.price)"))["kind"] == "passed"
+    starter = edit(STARTER, "    def start(", f"    @property\n    def serial(self): {effect}\n    def start(")
+    result = press_check(add_to_client("print(self.serial)", starter), replace(PAY, starter=starter))
+    assert result["headline"] == "Client must not be changed"
+
+
 def test_refusal_has_the_starters_text():
     code = edit(RIGHT, *CHANGES["Client.price"])
     original = STARTER[STARTER.index("    @property") : STARTER.index("\n\n    def start")]

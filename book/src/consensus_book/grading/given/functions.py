@@ -60,6 +60,9 @@ class _WithoutRemarks(ast.NodeTransformer):
         # A misspelled name in a print raises an exception. If that is caught, the print has skipped the code below it.
         blocks = [node.body for node in ast.walk(tree) if isinstance(node, ast.Try | ast.TryStar | ast.With)]
         self._caught = {node for block in blocks for statement in block for node in ast.walk(statement)}
+        # Reading an attribute runs the property of that name.
+        decorated = [node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef) and node.decorator_list]
+        self._impure = {function.name for function in decorated if any(map(_may_mutate, ast.walk(function)))}
 
     def visit(self, node: ast.AST) -> Any:
         match node:
@@ -69,12 +72,21 @@ class _WithoutRemarks(ast.NodeTransformer):
                 values = [*arguments, *(keyword.value for keyword in keywords)]
                 parts = [part for value in values for part in ast.walk(value)]
                 may_skip_code = node in self._caught and any(isinstance(part, ast.Name) for part in parts)
-                return node if may_skip_code or not all(isinstance(part, PLAIN) for part in parts) else None
+                is_plain = all(
+                    isinstance(part, PLAIN) and getattr(part, "attr", "") not in self._impure for part in parts
+                )
+                return None if is_plain and not may_skip_code else node
             case ast.arg():
                 node.annotation = None
             case ast.FunctionDef():
                 node.returns = None
         return self.generic_visit(node)
+
+
+def _may_mutate(node: ast.AST) -> bool:
+    """Return whether a node calls a method, or assigns or deletes an attribute or an item."""
+    is_target = isinstance(node, ast.Attribute | ast.Subscript) and not isinstance(node.ctx, ast.Load)
+    return is_target or (isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute))
 
 
 def _list_instructions(code: CodeType) -> tuple[Hashable]:
