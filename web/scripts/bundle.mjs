@@ -29,12 +29,13 @@ const OPTIONS = {
   target: ["safari16.4", "chrome111", "firefox115"],
   loader: { ".woff2": "dataurl" },
   legalComments: "none",
+  metafile: true,
   write: false,
 };
 
 /** Return a comment with the license texts of the npm packages among a bundle's inputs. */
-function formatLicenses(inputs) {
-  const folders = inputs.flatMap(
+function formatLicenses({ inputs }) {
+  const folders = Object.keys(inputs).flatMap(
     (path) => path.match(/.*node_modules\/(@[^/]+\/)?[^/]+/)?.[0] ?? [],
   );
   const texts = new Set(folders.map((folder) => readFileSync(join(folder, "LICENSE"), "utf8")));
@@ -50,15 +51,14 @@ async function bundle(entry, file, define) {
     globalName: `consensusLab.${basename(file, ".js")}`,
     define,
     sourcemap: "external",
-    metafile: true,
   });
   const [map, code] = outputFiles;
-  const licenses = formatLicenses(Object.keys(metafile.inputs));
-  return { [file]: code.text + licenses, [`${file}.map`]: map.text };
+  return { [file]: code.text + formatLicenses(metafile), [`${file}.map`]: map.text };
 }
 
 const worker = await build({ ...OPTIONS, entryPoints: ["book/hosts/worker.ts"], format: "esm" });
-const define = { WORKER_SOURCE: JSON.stringify(worker.outputFiles[0].text) };
+const source = worker.outputFiles[0].text + formatLicenses(worker.metafile);
+const define = { WORKER_SOURCE: JSON.stringify(source) };
 
 for (const [folder, entries] of Object.entries(ENTRIES)) {
   const outputs = await Promise.all(
