@@ -9,7 +9,7 @@ from tests.e2e.editor import check, download_code, enter_code, get_headline
 from tests.e2e.games import deliver
 from tests.e2e.sharing import copy_link, explore, go_to, list_branches, open_tab, press, simulate_branch
 
-HALF = 4_000_000  # bytes
+HALF = 3_400_000  # bytes
 FAULTY = """from consensus_lab import Node
 
 
@@ -190,10 +190,32 @@ def test_failure_of_any_file_is_reported_at_once(file, page, site):
     expect(page.locator(".cl-note")).to_contain_text("Python could not be loaded. Check your connection")
 
 
-@pytest.mark.parametrize("file", ["pyodide.asm.mjs", slow("consensus_lab-*"), slow("pyodide.asm.wasm")])
-def test_file_that_ends_early_is_fetched_again_and_then_reported(file, page, site):
+def cut_short(content):
     """Firefox and WebKit can take a broken connection for the end of a file."""
-    bodies = ["half"] * 3
+    return content[: len(content) // 2]
+
+
+def flip_bit(content):
+    damaged = bytearray(content)
+    damaged[len(content) // 2] ^= 1
+    return bytes(damaged)
+
+
+DAMAGES = {
+    "short script": ("pyodide.asm.mjs", cut_short),
+    "short wheel": ("consensus_lab-*", cut_short),
+    "short interpreter": ("pyodide.asm.wasm", cut_short),
+    "changed library": ("python_stdlib-*", flip_bit),
+    "changed wheel": ("consensus_lab-*", flip_bit),
+    "changed interpreter": ("pyodide.asm.wasm", flip_bit),
+}
+
+
+@pytest.mark.parametrize("case", sweep(DAMAGES, "short script", "changed library"))
+def test_damaged_file_is_fetched_again_and_then_reported(case, page, site, book):
+    file, damage = DAMAGES[case]
+    (path,) = (book / "_static").rglob(file)
+    bodies = [damage(path.read_bytes())] * 3
 
     def respond(route):
         if route.request.method == "GET" and bodies:
@@ -205,5 +227,5 @@ def test_file_that_ends_early_is_fetched_again_and_then_reported(file, page, sit
     load_page(page, f"{site}/book/your_protocol.html")
     press(page, "Check")
     expect(page.locator(".cl-note")).to_contain_text("Python could not be loaded. Check your connection")
-    press(page, "Try again")  # The third response is cut short too, and the fourth is whole.
+    press(page, "Try again")  # The third response is damaged too, and the fourth is whole.
     expect(page.locator(".cl-result h4")).to_have_text("Termination is violated")

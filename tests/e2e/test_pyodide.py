@@ -114,9 +114,10 @@ def test_python_starts_from_bytecode(python):
     assert python.bytecode_error is None
 
 
-def test_download_has_each_file_once_and_is_at_most_nine_megabytes(python):
-    assert [sum(url.endswith(suffix) for url in python.urls) for suffix in (".whl", ".zip", ".wasm")] == [1, 1, 1]
-    assert 4_000_000 < python.size <= 9_000_000
+def test_download_has_each_file_once_and_is_at_most_seven_megabytes(python):
+    suffixes = ".whl.zst", ".zip.zst", ".wasm", ".zip"
+    assert [sum(url.endswith(suffix) for url in python.urls) for suffix in suffixes] == [1, 1, 1, 0]
+    assert 4_000_000 < python.size <= 7_000_000
 
 
 LIST_NAMES = """import js
@@ -159,6 +160,23 @@ def test_reader_can_import_useful_modules_and_is_told_about_the_others(python):
     assert run_in_worker(page, f"import {', '.join(USEFUL_MODULES)}{USE_MODULES}") is None
     for statement, name in ("import xml.dom", "xml"), ("from smtplib import SMTP", "smtplib"), ("import xml", "xml"):
         assert f"{name} isn't available on this page. To import it, use a notebook." in run_in_worker(page, statement)
+
+
+PRINT_TRACEBACK = """
+import json, traceback
+from consensus_lab import System
+try:
+    {}
+except Exception as error:
+    frame = traceback.extract_tb(error.__traceback__)[-1]
+    raise ValueError(frame.filename, frame.lineno > 0, bool(frame.line), frame.colno is not None)
+"""
+
+
+def test_traceback_has_the_packages_source_and_the_standard_librarys_line_numbers(python):
+    error = run_in_worker(python.page, PRINT_TRACEBACK.format("System(None)"))
+    assert re.search(r"consensus_lab/[\w/]+\.py', True, True, True", error)
+    assert "json/decoder.py', True, False" in run_in_worker(python.page, PRINT_TRACEBACK.format("json.loads('')"))
 
 
 SPY_ON_WORKER = """{

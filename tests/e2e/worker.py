@@ -16,5 +16,5 @@ def connect_pyodide(page, site, book):
     urls = {name: f"{site}/_static/{path}" for name, path in settings["python"].items()}
     page.goto(f"{site}/book/glossary.html")
     page.add_script_tag(url=f"{site}/_static/{settings['scripts']['python']}")
-    runtime = {"urls": urls, "sizes": settings["sizes"]}
+    runtime = {"urls": urls, "files": settings["files"]}
     page.evaluate("runtime => { window.request = consensusLab.python.connect(runtime) }", runtime)

@@ -35,6 +35,7 @@ def test_theme_styles_work_in_safari_16():
     [
         ("library.js", ["Jason Miller", "Preact Team", "Floating UI"]),
         ("editor.js", ["Marijn Haverbeke"]),
+        ("python.js", ["Arjun Barrett", "SheetJS"]),  # the worker's
         ("fonts.css", ["The Inter Project Authors", "Google Inc.", "SIL OPEN FONT LICENSE"]),
     ],
 )
