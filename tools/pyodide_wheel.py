@@ -33,6 +33,7 @@ def write_wheel(folder, *, bundles):
     for package in PACKAGES:
         for path in sorted(path for pattern in patterns for path in package.rglob(pattern)):
             files[path.relative_to(package.parent).as_posix()] = path.read_bytes()
+    files.pop("consensus_book/bundles/python.js", None)  # This is the page's worker, which no kernel serves.
     digest = hashlib.sha256(repr(files).encode()).hexdigest()[:12]
     filename = f"{name}-0{digest}-py3-none-any.whl"
     with zipfile.ZipFile(folder / filename, "w") as wheel:

@@ -1,8 +1,9 @@
-"""An archive is compiled and compressed again only if its own input has changed."""
+"""The archives of Python code that the built book and JupyterLite download."""
 
 from subprocess import CompletedProcess
+from zipfile import ZipFile
 
-from tools import pyodide_archives
+from tools import pyodide_archives, pyodide_wheel
 
 WHEEL, LIBRARY = "compile_wheel", "compile_standard_library"
 
@@ -34,3 +35,10 @@ def test_only_what_has_changed_is_compiled_again(monkeypatch, tmp_path):
     assert build() == []
     assert build(source="import re  # edited") == [WHEEL]
     assert build(source="import csv", imports="csv.py") == [WHEEL, LIBRARY]
+
+
+def test_jupyterlite_has_the_widgets_but_not_the_pages_worker(tmp_path):
+    with ZipFile(tmp_path / pyodide_wheel.write_wheel(tmp_path, bundles=True)) as wheel:
+        names = {path.rpartition("/")[2] for path in wheel.namelist()}
+    assert {"book.js", "editor.js", "library.js"} <= names
+    assert "python.js" not in names
