@@ -25,7 +25,7 @@ from consensus_book.grade.running.jobs import JOB_FILE, PROGRESS_FILE, PULSE_FIL
 from consensus_book.grade.running.limits import limit_process
 from consensus_book.grade.running.references import list_shared_files, load_assignment
 from consensus_book.grading.editor.check_result import encode_error, encode_outcome
-from consensus_book.grading.editor.checking import check_code, encode_mistake, read_check_request
+from consensus_book.grading.editor.checking import check_code, read_check_request
 from consensus_book.grading.editor.targets import ExerciseTarget
 from consensus_book.grading.exercise import Exercise
 from consensus_book.grading.given.definitions import MODULE
@@ -235,7 +235,7 @@ def _list_files(error: BaseException) -> list[str]:
 
 
 def _explain(error: BaseException, file: str) -> Result:
-    return encode_mistake(to_submission_error(error, "".join(linecache.getlines(file)), file))
+    return encode_error(to_submission_error(error, "".join(linecache.getlines(file)), file))
 
 
 def _blame_grader(why: str) -> NoResult:

@@ -11,14 +11,12 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from consensus_book.grading.editor.check_result import encode_error, encode_outcome
-from consensus_book.grading.editor.payload import CheckReply, CheckResult, ProgressReply
+from consensus_book.grading.editor.payload import CheckReply, ProgressReply
 from consensus_book.grading.editor.targets import Submission, Target
 from consensus_book.grading.editor.user_property import PropertyError, is_property_error
-from consensus_book.grading.given.starter import GivenCodeError
 from consensus_book.grading.grader import Grader
 from consensus_book.grading.playground import case_from_settings
 from consensus_book.grading.submission import (
-    SubmissionError,
     describe_grader_error,
     is_grader_error,
     to_submission_error,
@@ -127,7 +125,7 @@ def check_code(target: Target, request: CheckRequest) -> CheckReply | ProgressRe
         if is_grader_error(error, target.requires_field):
             raise ProtocolError(describe_grader_error(error)) from None
         mistake = to_submission_error(error, submission.code or "")
-        result = encode_mistake(PropertyError(mistake.why) if is_property_error(error, typed) else mistake)
+        result = encode_error(PropertyError(mistake.why) if is_property_error(error, typed) else mistake)
         output, progress = output or mistake.output, None
     if output:  # What a handler prints is in its step's caption.
         result["output"] = output
@@ -136,14 +134,6 @@ def check_code(target: Target, request: CheckRequest) -> CheckReply | ProgressRe
     if system:
         result["has_own_system"] = True
     return {"check": result, "progress": progress} if progress else {"check": result}
-
-
-def encode_mistake(mistake: SubmissionError) -> CheckResult:
-    """Return the result for an error in an answer. If that is a change to given code, it has the text to restore."""
-    result = encode_error(mistake)
-    if isinstance(mistake, GivenCodeError):
-        result["original"] = mistake.original
-    return result
 
 
 def _discard_unfinished_searches() -> None:
