@@ -167,3 +167,12 @@ def test_starter_with_a_byte_order_mark_is_imported_and_quoted(tmp_path):
     rows = grade_shop(tmp_path, files)
     assert rows["ada/a.py"].startswith("passed")
     assert rows["bob/a.ipynb"].startswith("error") and rows["bob/a.ipynb"].endswith("sent: int = 0")
+
+
+@pytest.mark.ci
+def test_notebook_that_changes_only_given_code_is_an_attempt(tmp_path):
+    starter = SHOP["shop.py"]
+    cells = starter, "Client.start = lambda self: None", "from homework import pay\npay.check(Server)"
+    rows = grade_shop(tmp_path, {"in/ada/a.ipynb": write_notebook(*cells)})
+    assert rows["ada/a.ipynb"].startswith("error: Client is given")
+    assert list(tmp_path.glob("**/feedback/ada/*.html"))

@@ -253,6 +253,16 @@ def test_starters_file_is_read_as_python_reads_it(tmp_path, encoding):
     assert replace(PAY, starter=tmp_path / "shop.py").starter == code
 
 
+def test_refusal_names_a_field_only_if_that_is_what_changed():
+    assert "Client.sent differs" in press_check(edit(RIGHT, "sent: int = 0", "sent = 0"))["why"]
+    assert "but it differs" in press_check(f"{RIGHT}\nclass Client(Client):\n    def start(self): pass")["why"]
+
+
+def test_class_variable_may_be_annotated_in_a_string():
+    note = 'from typing import ClassVar\nclass Note(Message):\n    caption: "ClassVar[str]" = "hi"\n    text: str'
+    assert press_check(f"{RIGHT}\n{note}")["kind"] == "passed"
+
+
 def test_refusal_marks_the_method():
     code = edit(STARTER, *CHANGES["Client.start"])
     result = press_check(code)

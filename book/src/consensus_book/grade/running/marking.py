@@ -212,7 +212,7 @@ class Task:
                 return False
             definitions = find_definitions(self._cells, class_name)
             is_starter = bool(class_name and definitions) and is_same_code(definitions[-1], starter)
-            return self._has_stored_answer or not is_starter
+            return self._has_stored_answer or not is_starter or "original" in result  # It has changed given code.
         if code is None:
             return True
         if not self._is_script or find_named_exercises(self._submission.file, self._assignment.known):

@@ -121,9 +121,11 @@ class Definitions:
             named = self._name_steps(name, steps)
             parts = [Change(label, steps[key], found.steps.get(key, MISSING)) for key, label in named]
             if expected.forms.isdisjoint(found.forms):
-                # If a class has other fields, name one of them.
-                unmatched = [each for each in parts if each.original is MISSING or each.value is MISSING]
-                return unmatched[0] if unmatched and isinstance(original, type) and isinstance(value, type) else change
+                # If a class has other fields, name one of them. One that extends its original has lost none.
+                is_rewritten = isinstance(original, type) and isinstance(value, type)
+                is_rewritten = is_rewritten and all(base.__name__ != original.__name__ for base in value.__bases__)
+                fields = [f"{name}.{each}" for each in {*expected.texts} ^ {*found.texts} if is_rewritten]
+                return next((each for each in parts if each.name in fields), change)
             queue += parts
         return None
 
