@@ -166,7 +166,10 @@ def test_figure_of_the_bank_tells_who_finished_the_withdrawal():
         [cell for cell in read_cells("05_replication") if cell.id == "replication-bank"], "figure"
     )
     [[moments]] = figure["moments"]
-    assert "B commits Add -70 and a no-op, and answers D." in [moment["text"] for moment in moments]
+    captions = [moment["text"] for moment in moments]
+    assert captions[captions.index("A crashes.") - 1] == "B and C hear AppendEntries from A and add T1 Add -70 to log."
+    assert "B commits Add -70 and a no-op, and answers D with ok." in captions
+    assert "B commits Add -50, and answers D with declined." in captions and len(captions) <= 13
 
 
 @pytest.mark.parametrize(
