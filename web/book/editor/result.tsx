@@ -3,6 +3,7 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { Button } from "#lab/ui/controls.tsx";
+import { Lines } from "#lab/ui/highlight.tsx";
 import { findFocused } from "#lab/ui/hooks.ts";
 import { Icon } from "#lab/ui/icons.tsx";
 import { Text } from "#lab/ui/text.tsx";
@@ -24,7 +25,7 @@ function getStatus({ kind, note }: CheckResult): Status | "noted" {
 /** `children` go under the headline. */
 export function Result(props: ReplayProps & { children?: ComponentChildren }) {
   const { model, checked } = props;
-  const { headline, note, why, output, hint, stage, transcript } = checked;
+  const { headline, note, why, original, output, hint, stage, transcript } = checked;
   const { comparison, lines = [] } = checked.latest?.value ?? checked;
   const status = getStatus(checked);
   const hasNewCode = model.hasNewCode.value;
@@ -80,7 +81,15 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
         </p>
       )}
       <p class="cl-why">{linkSteps(why)}</p>
-      {checked.class_name && (
+      {original && (
+        <div class="cl-prose">
+          <Text>The starter code has:</Text>
+          <pre>
+            <Lines source={original} />
+          </pre>
+        </div>
+      )}
+      {checked.class_name && original === undefined && (
         <p class="cl-checked-class">
           <Text>
             Checked <code translate={false}>{checked.class_name}</code>

@@ -16,7 +16,11 @@ from consensus_book.grading.editor.targets import Submission, Target
 from consensus_book.grading.editor.user_property import PropertyError, is_property_error
 from consensus_book.grading.grader import Grader
 from consensus_book.grading.playground import case_from_settings
-from consensus_book.grading.submission import describe_grader_error, is_grader_error, to_submission_error
+from consensus_book.grading.submission import (
+    describe_grader_error,
+    is_grader_error,
+    to_submission_error,
+)
 from consensus_lab import ProtocolError
 from consensus_lab.widgets.requests.dispatch import Request
 
@@ -114,7 +118,7 @@ def check_code(target: Target, request: CheckRequest) -> CheckReply | ProgressRe
         outcome = grader.conclude()
         if outcome.can_resume:
             _paused[key] = _PausedCheck(grader, None)
-        result = encode_outcome(outcome, target.has_fixed_cards)
+        result = encode_outcome(outcome, target.has_fixed_cards, target.is_user_protocol)
     except KeyboardInterrupt:  # the reader interrupted the kernel
         raise ProtocolError("the check was interrupted") from None
     except BaseException as error:  # user code can raise anything, including SystemExit
