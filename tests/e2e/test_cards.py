@@ -48,7 +48,7 @@ MOMENTS = [
 @pytest.fixture
 def auction(show):
     def auction(position, **media):
-        page = show(Figure(LATE_BID, moments=MOMENTS, roles={"C": "auctioneer"}), **media)
+        page = show(Figure(LATE_BID, view="cards", moments=MOMENTS, roles={"C": "auctioneer"}), **media)
         page.locator(".cl-cards").wait_for()
         seek(page, position)
         return page
@@ -68,7 +68,9 @@ def test_card_shows_the_fields_that_change(auction):
 
 
 def test_author_chooses_the_fields(show):
-    page = show(Figure(LATE_BID, moments=MOMENTS, fields={"A": ["unused"], "B": [], "C": ["winner"]}, still=1))
+    page = show(
+        Figure(LATE_BID, view="cards", moments=MOMENTS, fields={"A": ["unused"], "B": [], "C": ["winner"]}, still=1)
+    )
     page.locator(".cl-cards").wait_for()
     assert read(page, ".node") == ["A id 0 unused 0", "B id 1", "C id 2 winner blue"]
 
@@ -82,7 +84,7 @@ def test_slow_message_waits(auction):
 
 @pytest.mark.parametrize(("figure", "state", "note"), [(ChapterFigure, "stopped", " ignored"), (Figure, "idle", "")])
 def test_message_without_effect_marks_the_field_that_it_failed(show, figure, state, note):
-    page = show(figure(LATE_BID, moments=MOMENTS, still=2))
+    page = show(figure(LATE_BID, view="cards", moments=MOMENTS, still=2))
     page.locator(".cl-cards").wait_for()
     seek(page, 2)
     assert read(page, ".msg") == read(page, f".msg.{state}") == [f"Bid amount 1 color red{note}"]
@@ -117,7 +119,7 @@ def test_text_on_cards_is_readable(show, scheme):
     """Axe doesn't measure the contrast of SVG text."""
     moments = [("end", "Only A is in focus.", ["A"])]
     runs = {"Red": Script(START).deliver(A, C, Bid).run, "Blue": LATE_BID}
-    page = show(Figure(runs, moments=moments), color_scheme=scheme)
+    page = show(Figure(runs, view="cards", moments=moments), color_scheme=scheme)
     ratios = page.evaluate("""() => {
         const context = document.createElement("canvas").getContext("2d", { willReadFrequently: true });
         const luminance = element => {
@@ -137,7 +139,9 @@ def test_text_on_cards_is_readable(show, scheme):
 
 def test_partition_is_fenced_off_and_blocks_messages(show):
     run = simulate(START.system, faults=[Partition(0, 20, [{A}, {B, C}])])
-    page = show(Figure(run, moments=[("B -> C Bid", "Only B's bid arrives.", ["Bid"]), ("end", "")], still=0))
+    page = show(
+        Figure(run, view="cards", moments=[("B -> C Bid", "Only B's bid arrives.", ["Bid"]), ("end", "")], still=0)
+    )
     fence, card = page.locator(".fence rect").bounding_box(), page.locator(".card-frame").first.bounding_box()
     assert 0 < card["x"] - fence["x"] < 12 and 0 < fence["width"] - card["width"] < 24
     assert "Bid amount 1 color red blocked" in read(page, ".msg")

@@ -1,5 +1,7 @@
 """Tests that long names, long values and many fields fit on cards, on a ring and in logs."""
 
+from collections import namedtuple
+
 import pytest
 
 from consensus_lab import Crash, Message, Node, Restart, System, simulate
@@ -58,8 +60,7 @@ def test_names_ids_and_values_are_whole(draw, view, width):
     page = draw(view, width, names=["Coordinator", "Backup"])
     texts = read(page, "")
     assert {"Coordinator", "Backup", "id 0", "id 1"} <= set(texts)
-    entry = "Entry(0, balance=100)" if view in ("logs", "cluster") else ENTRY  # A cell has no names of fields.
-    assert entry.replace(" ", "") in "".join(texts).replace(" ", "")
+    assert ENTRY.replace(" ", "") in "".join(texts).replace(" ", "")
     assert find_defects(page.locator(".cl-picture")) == []
 
 
@@ -131,3 +132,14 @@ def test_key_to_the_disk_is_under_a_card_in_its_corner(show, width):
     page = show(Figure(run, view="cards"), width=width, reduced_motion="reduce")
     key, card = page.locator(".key").bounding_box(), page.locator(".card-frame").nth(2).bounding_box()
     assert key["y"] > card["y"] + card["height"]
+
+
+def test_cell_has_only_the_values_of_a_record(show):
+    lease = namedtuple("Lease", ["holder", "token"])(3, 2)
+
+    class Leasing(Server):
+        log: list = [lease, "Put(x=1)"]
+
+    page = show(Figure(simulate(System(Leasing, 1)), view="logs"), reduced_motion="reduce")
+    page.locator(".cl-picture > svg").wait_for()
+    assert {"Lease(3, 2)", "Put(x=1)"} <= set(read(page, ""))

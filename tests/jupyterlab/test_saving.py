@@ -140,10 +140,10 @@ def test_every_figure_is_saved_with_a_picture(page):
 
 def test_picture_is_png_if_the_browser_cannot_encode_webp(page):
     path = create_notebook(page, FIGURE)
-    run(page)
     encode = "HTMLCanvasElement.prototype.toDataURL"
     original = page.evaluate_handle(f"() => {encode}")
     original.evaluate(f"original => {{ {encode} = function () {{ return original.call(this, 'image/other') }} }}")
+    run(page)  # A still is drawn as soon as the notebook is quiet.
     save(page)
     original.evaluate(f"original => {{ {encode} = original }}")
     (picture,) = read_pictures(page, path)
